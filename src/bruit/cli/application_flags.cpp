@@ -5,16 +5,16 @@
 #include <CLI/Error.hpp>
 #include <algorithm>
 #include <filesystem>
+#include <stdexcept>
 #include <system_error>
 #include <utility>
 
 #include "bruit/application/file/application_file.h"
 #include "bruit/cli/flags/fault_names.h"
 #include "bruit/core/duration.h"
-#include "bruit/terminal/screen.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/findings/case_flags.h"
-#include "bruit/workbench/nodes/applications/service_files.h"
+#include "bruit/workbench/runs/system_obstacles.h"
 #include "bruit/workbench/workloads/steps.h"
 
 namespace bruit::cli {
@@ -111,16 +111,20 @@ void add_application_test_flags(CLI::App& command, workbench::ApplicationFlags& 
 void add_search_cache_flags(CLI::App& command, workbench::SearchCache& cache) {
   command.add_option("--warm-starts", cache.warm_starts)->needs("--app")->group("");
   command.add_option("--prepared-files", cache.prepared_files)->needs("--app")->group("");
-  command.add_option("--created-files", cache.created_files)->needs("--app")->group("");
 }
 
-void note_missing_private_files(const workbench::Application& application) {
-  const std::optional<std::string> obstacle = workbench::obstacle_to_private_files(application);
+void require_private_files(const workbench::Application* application, const SocketFlags& sockets) {
+  if (application != nullptr ? !application->rules.has_private_files : !sockets.has_private_files())
+    return;
+  const auto obstacle = workbench::obstacle_to_private_files(
+      application != nullptr ? application->directory : std::filesystem::current_path().string());
   if (!obstacle) return;
-  terminal::warn(
-      "note: private files are unavailable, because {}. A test ends before {} changes an existing "
-      "file. Run `bruit doctor` for the remedy\n",
-      *obstacle, application.is_command() ? "the load" : "a service");
+  throw std::invalid_argument(fmt::format(
+      "private files are unavailable, because {}. Without them the test could change or delete "
+      "your real files, so nothing was run. {}. To run on the real files instead, {}",
+      obstacle->cause, obstacle->remedy,
+      application != nullptr ? "write files = \"shared\" above the first [table] of " + application->file
+                             : "add --shared-files"));
 }
 
 void add_warm_start_flag(CLI::App& command, bool& starts_cold) {

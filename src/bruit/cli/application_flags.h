@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "bruit/cli/flags/socket_flags.h"
 #include "bruit/workbench/options/application.h"
 
 namespace bruit::cli {
@@ -29,8 +30,9 @@ void expect_only_flags_of_applications(const CLI::App& command,
 void add_application_test_flags(CLI::App& command, workbench::ApplicationFlags& flags);
 // A search passes these to its tests. The help omits them.
 void add_search_cache_flags(CLI::App& command, workbench::SearchCache& cache);
-// Call this before the first test. It prints a note if the machine refuses private files.
-void note_missing_private_files(const workbench::Application& application);
+// Call this before the first test. Throws std::invalid_argument, with the remedies, if the
+// application or else the server needs private files, and the machine refuses them.
+void require_private_files(const workbench::Application* application, const SocketFlags& sockets);
 void add_warm_start_flag(CLI::App& command, bool& starts_cold);
 
 // Sets the workload, the nodes, the date and the usual latency. Its faults are still to be read.

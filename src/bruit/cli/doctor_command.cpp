@@ -16,7 +16,6 @@
 #include "bruit/sandbox/sandbox.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/nodes/applications/service_files.h"
 #include "bruit/workbench/runs/system_obstacles.h"
 
 namespace bruit::cli {
@@ -56,25 +55,14 @@ Ability try_determinism() {
 }
 
 Ability try_private_files(const std::string& project) {
-  workbench::Application application;
-  application.directory = project;
-  application.rules.wants_private_files = true;
-  const auto obstacle = workbench::obstacle_to_private_files(application);
-  application.directory = "/";
-  const bool blames_project = obstacle && !workbench::obstacle_to_private_files(application);
-  return {
-      .name = "private files",
-      .obstacle = obstacle,
-      .consequence =
-          "A test ends before a service changes an existing file, and disk faults reach only "
-          "$BRUIT_DIR",
-      .remedy = blames_project
-                    ? "Move the project to another directory"
-                    : "Allow user and mount namespaces. In Docker, add "
-                      "`--security-opt seccomp=unconfined` and "
-                      "`--security-opt apparmor=unconfined`. For Ubuntu, see \"Private files in "
-                      "CI\" in docs/workbench/continuous-integration.md",
-      .is_essential = true};
+  Ability ability{.name = "private files",
+                  .consequence = "bruit refuses to test applications and servers",
+                  .is_essential = true};
+  if (const auto obstacle = workbench::obstacle_to_private_files(project)) {
+    ability.obstacle = obstacle->cause;
+    ability.remedy = obstacle->remedy;
+  }
+  return ability;
 }
 
 Ability try_images(const std::string& project) {

@@ -6,7 +6,6 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "bruit/sandbox/image.h"
@@ -39,32 +38,7 @@ class TooManyChanges : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Takes the place of private files where the machine refuses them. The host may create files, but
-// may change, rename or delete only those that the ledger lists, or that lie in its own
-// directories, in `files.shared` or in a cache. Before any other change, Sandbox::run() throws
-// RealFileAtRisk. A volume is the real directory at its path, which is created if it is missing.
-struct FileGuard {
-  PrivateFiles files;
-  std::string ledger;  // ledger_of_created_files() of this process, or of one that outlives it
-  bool only_records = false;  // The host may change any file. Those that it creates are listed.
-};
-class RealFileAtRisk : public std::runtime_error {
- public:
-  RealFileAtRisk(const std::string& refused_call, std::string real_path, bool has_further_names)
-      : std::runtime_error("would have changed " + real_path + " with " + refused_call),
-        call(refused_call),
-        path(std::move(real_path)),
-        is_hard_link(has_further_names) {}
-
-  std::string call;   // "unlink()"
-  std::string path;   // absolute
-  bool is_hard_link;  // The host may use that name, but the file has another one too.
-};
-// The path of a file that begins empty, and lasts as long as this process. At its exit, the
-// process removes the real files that guarded hosts have created outside `shared` and caches.
-std::string ledger_of_created_files();
-
-// A regular file that a host has created or changed in its view.
+// A regular file that a host has created, changed or removed in its view, or a removed directory.
 struct WrittenFile {
   // "./notes.db" in the project, "$HOME/.history" in the home directory, and otherwise absolute.
   // The disk uses these names too (virtual_disk.h).
@@ -72,6 +46,7 @@ struct WrittenFile {
   std::string source;  // the path at which the caller can read it
   std::uint64_t size = 0;
   bool is_cache = false;
+  bool is_new = true;  // Neither the machine nor the image has anything at its path.
 };
 
 // One host has used a path that another has written, and private files have kept them apart.

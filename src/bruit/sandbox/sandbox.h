@@ -86,6 +86,12 @@ class Tracer {
   // Call the first before any sandbox is created. All of them must then be hosts.
   void watch_outside_files();
   OutsideFiles outside_files() const;
+  // Call this after watch_outside_files(). missed_change() then returns the first path that another
+  // host has read, examined or listed after `host` had changed it among its private files.
+  void watch_changes_of(std::uint32_t host);
+  std::optional<UnsharedFile> missed_change() const;
+  // Applies the host's changes of caches to the machine's files. Errors are ignored.
+  void save_caches(std::uint32_t host) const;
   // These are empty without private files. The first is sorted by path, and the second by name.
   std::vector<UnsharedFile> unshared_files() const;
   std::vector<WrittenFile> written_files(std::uint32_t host) const;
@@ -168,7 +174,6 @@ class Sandbox {
     // With that and `mount_point`: the host has private files. They outlast its sandboxes, as its
     // disk does.
     std::optional<PrivateFiles> private_files{};
-    std::optional<FileGuard> file_guard{};  // in place of private files
     // If this is set, the host's files begin as in this archive of Tracer::pack_files(), and are
     // durable. Its directory is empty.
     std::string prepared_files{};

@@ -17,13 +17,15 @@ std::optional<std::string> namespace_obstacle(const std::string&) { return sandb
 std::optional<std::string> private_files_obstacle(const PrivateFiles&) {
   return sandbox_obstacle();
 }
-std::string ledger_of_created_files() { return {}; }
 
 Tracer::Tracer(std::function<bool()>) { throw std::runtime_error(*sandbox_obstacle()); }
 Tracer::~Tracer() = default;
 Tracer::ChangedInputs Tracer::changed_inputs() const { return {}; }
 void Tracer::watch_outside_files() {}
 OutsideFiles Tracer::outside_files() const { return {}; }
+void Tracer::watch_changes_of(std::uint32_t) {}
+std::optional<UnsharedFile> Tracer::missed_change() const { return std::nullopt; }
+void Tracer::save_caches(std::uint32_t) const {}
 std::vector<UnsharedFile> Tracer::unshared_files() const { return {}; }
 std::vector<WrittenFile> Tracer::written_files(std::uint32_t) const { return {}; }
 std::vector<std::string> Tracer::uncompiled_modules(std::uint32_t) const { return {}; }

@@ -27,20 +27,8 @@ namespace bruit::application {
 namespace {
 
 using workbench::Application;
-using workbench::ApplicationRules;
 
 constexpr int application_version_max = 2;
-
-// A version selects only these defaults. A file without the key has version 1.
-ApplicationRules rules_of_version(std::int64_t version) {
-  if (version == 1) return {};
-  return {.fails_on_exit = true,
-          .fails_on_dead_service = true,
-          .blind_check = ApplicationRules::BlindCheck::refuse,
-          .stops_at_errors = true,
-          .wants_private_files = true,
-          .subnet = "10.77.0.0/24"};
-}
 
 class ApplicationParser {
  public:
@@ -52,7 +40,7 @@ class ApplicationParser {
                            .service = std::string(workbench::step_host_name)}};
     // A file of a later version may have keys that this release does not know.
     if (const auto entry = file.find("version"); entry != file.end()) {
-      read_version(entry->first, entry->second);
+      check_version(entry->first, entry->second);
     }
     for (const auto& [key, node] : file) read_entry(key, node);
     services_.finish();
@@ -76,7 +64,8 @@ class ApplicationParser {
   }
 
  private:
-  void read_version(const toml::key& key, const toml::node& node) {
+  // Both versions have the same keys and defaults.
+  static void check_version(const toml::key& key, const toml::node& node) {
     const std::int64_t version = node.is_integer() ? node.value_or<std::int64_t>(0) : 0;
     if (version > application_version_max) {
       refuse_entry(key,
@@ -90,8 +79,6 @@ class ApplicationParser {
                            "quotes. Write version = {}",
                            application_version_max));
     }
-    application_.version = static_cast<int>(version);
-    application_.rules = rules_of_version(version);
   }
 
   // A limit that the file sets always holds. A step without one takes that of the other step.
@@ -110,7 +97,7 @@ class ApplicationParser {
       services_.read_steps(key, node);
     } else if (key == "environment") {
       for (const auto& [name, value] : table_of(key, node)) {
-        if (!is_free_name(name) || application_.version > 1) refuse_misplaced(name, "environment");
+        refuse_misplaced(name, "environment");
         application_.environment.push_back(values_.variable_of(name, value));
       }
     } else if (key == "shared") {

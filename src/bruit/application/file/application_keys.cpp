@@ -36,8 +36,7 @@ const ChoiceKey* find_choice_key(std::string_view name) {
         {"sh", "sh -e"},
         [](Application& file, std::size_t word) { file.rules.stops_at_errors = word == 1; }},
        {"files", {"shared", "private"}, [](Application& file, std::size_t word) {
-          file.accepts_shared_files = word == 0;
-          file.rules.wants_private_files = word == 1;
+          file.rules.has_private_files = word == 1;
         }}}};
   const auto* const key = std::ranges::find(keys, name, &ChoiceKey::name);
   return key == keys.end() ? nullptr : key;

@@ -34,7 +34,7 @@ void ServiceReader::read_service(const toml::key& key, const toml::node& node) {
   const bool is_command =
       is_free_name(key) && node.is_string() && !is_like_setting(key, node) &&
       (choice == nullptr || std::ranges::count(choice->words, node.as_string()->get()) == 0);
-  if (key == "prepare" && !node.is_table() && application_.version > 1) refuse_lone_field(key);
+  if (key == "prepare" && !node.is_table()) refuse_lone_field(key);
   if (is_key_of_start(key) && !node.is_table() && !node.is_string()) refuse_lone_field(key);
   if (!node.is_table() && !is_command) refuse_misplaced(key, "services");
   workbench::ServiceHost host{.name = {}, .service = std::string(key.str()), .restarts = true};
@@ -65,24 +65,27 @@ void ServiceReader::read_service(const toml::key& key, const toml::node& node) {
 
 void ServiceReader::read_steps(const toml::key& key, const toml::node& node) {
   if (!node.is_table()) {
-    refuse_entry(key, "must be a table. Write it as in steps = { image = \"shop-tests\" }");
+    refuse_entry(key, "must be a table. Write it as in steps = { volumes = [\"data:./data\"] }");
   }
   workbench::ServiceHost& host = application_.hosts[workbench::step_host];
   const std::vector<std::string> known{"image", "user", "directory", "volumes", "prepare"};
-  host.image.emplace();
+  if (node.as_table()->contains("image")) host.image.emplace();
   for (const auto& [field, value] : *node.as_table()) {
     if (std::ranges::count(known, field.str()) == 0) {
       refuse_misplaced(field, "steps");
       refuse_key(field, known, "`steps`");
     }
-    if (field == "prepare") {
+    if (host.image && field == "prepare") {
       host.prepare = values_.command_of(field, value);
-    } else {
+    } else if (host.image) {
       read_image_key(values_, field, value, host);
+    } else if (field == "volumes") {
+      read_start(field, value, host);
+    } else {
+      refuse_entry(field, "is a key of steps with an image. Add `image`, or remove it");
     }
   }
-  if (host.image->name.empty()) refuse_entry(key, "has no `image`. Name one, or remove the table");
-  note_image(key, host);
+  if (host.image) note_image(key, host);
 }
 
 void ServiceReader::note_image(const toml::key& key, const workbench::ServiceHost& host) {
@@ -265,17 +268,14 @@ void ServiceReader::check_dependencies() const {
 }
 
 void ServiceReader::check_volumes() const {
-  if (image_key_ && !application_.rules.wants_private_files) {
-    refuse_entry(
-        *image_key_,
-        application_.accepts_shared_files
-            ? "has an image, which needs private files. Remove the line files = \"shared\""
-            : "has an image, which needs private files. Write version = 2 above the first [table]");
+  if (image_key_ && !application_.rules.has_private_files) {
+    refuse_entry(*image_key_,
+                 "has an image, which needs private files. Remove the line files = \"shared\"");
   }
   std::map<std::string, std::string> spellings;
   for (const auto& [name, key] : volume_keys_) {
-    if (!application_.rules.wants_private_files) {
-      refuse_entry(key, "needs private files. Write files = \"private\" above the first [table]");
+    if (!application_.rules.has_private_files) {
+      refuse_entry(key, "needs private files. Remove the line files = \"shared\"");
     }
     if (const auto [other, is_new] = spellings.emplace(workbench::ascii_lower(name), name);
         !is_new) {

@@ -430,11 +430,11 @@ class ComposeReader : ComposeValues {
     draft_.check = container.environment.empty() ? join_words({"sh", "-c", command})
                                                  : with_variables(container.environment, command);
     draft_.guesses.push_back(fmt::format(
-        "{} is the `check`. That command has your real files{}, and can change or delete them.",
-        name,
+        "{} is the `check`.{}", name,
         container.volumes.empty()
             ? ""
-            : ", also at " + excerpt(workbench::enumerate(container.volumes))));
+            : fmt::format(" It lacks its volumes at {}. If it needs them, name them in [steps].",
+                          excerpt(workbench::enumerate(container.volumes)))));
   }
 
   // Returns false if the service has no program that this machine could run.

@@ -259,7 +259,6 @@ std::string to_toml(const ApplicationDraft& draft, const std::string& source) {
       "# This file describes the application for bruit: see docs/workbench/applications.md.\n"
       "# `bruit init` has {}. Edit it as you need.\n"
       "version = 2\n\n"
-      "{}"
       "# This command is repeated until it passes, so it waits for the services.\n"
       "setup = {}\n"
       "# This is your test. It runs during a fault, and again when all faults have ended.\n"
@@ -267,9 +266,6 @@ std::string to_toml(const ApplicationDraft& draft, const std::string& source) {
       "# With a separate load, the check can state what must hold whichever requests have failed.\n"
       "# load = \"./place-orders\"\n",
       source.empty() ? "written it as a template" : "made it from " + toml_string(source),
-      draft.steps
-          ? ""
-          : "# Unlike the services, `setup`, `load` and `check` can change your real files.\n",
       toml_string(setup_of(draft)), toml_string(check));
   if (draft.may_start_slowly) text += "setup-timeout = \"5min\"\n";
   if (draft.steps) text += "\n[steps]\n" + toml_image(*draft.steps) + toml_volumes(*draft.steps);

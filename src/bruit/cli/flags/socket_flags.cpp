@@ -27,6 +27,20 @@ CLI::Option* add_date_option(CLI::App& app, std::optional<workbench::Date>& date
       ->transform(resolve, "");
 }
 
+CLI::Option* add_shared_files_flag(CLI::App& app, bool& shares_files) {
+  return app
+      .add_flag("--shared-files", shares_files,
+                "Run --server and its adapter on your real files, which they can then change or "
+                "delete, instead of private ones")
+      ->needs("--server");
+}
+
+CLI::Option* add_payloads_flag(CLI::App& app, bool& keeps_payloads) {
+  return app.add_flag("--keep-payloads", keeps_payloads,
+                      "Store the bytes of the virtual network's packets, and not only their names. "
+                      "They may contain passwords and tokens");
+}
+
 void SocketFlags::add_to(CLI::App& app, std::initializer_list<const char*> real_time_flags) {
   const auto check_command = [](const std::string& command) -> std::string {
     return workbench::trim(command).empty() ? "is empty; expected a shell command" : "";
@@ -48,10 +62,10 @@ void SocketFlags::add_to(CLI::App& app, std::initializer_list<const char*> real_
                        "to. Implies --sockets; see docs/workbench/servers.md")
             ->type_name("COMMAND")
             ->check(check_command, ""),
+        add_shared_files_flag(app, shares_files_), add_payloads_flag(app, keeps_payloads_),
         app.add_option("--subnet", subnet_,
                        "Take the addresses of the virtual network from this subnet instead of "
-                       "127.1.0.0/16, or of 10.77.0.0/24 for an application of version 2. Implies "
-                       "--sockets")
+                       "127.1.0.0/16, or of 10.77.0.0/24 for an application. Implies --sockets")
             ->type_name("ADDRESS/LENGTH")
             ->check(check_subnet, ""),
         app.add_flag("--check-repeat", check_repeat_,
@@ -73,10 +87,12 @@ std::optional<std::string> SocketFlags::flag_given() const {
 std::vector<std::string> SocketFlags::words() const {
   std::vector<std::string> given;
   if (has_server()) given = {"--server", server_};
+  if (shares_files_) given.emplace_back("--shared-files");
   if (sockets_) given.emplace_back("--sockets");
   if (!subnet_.empty()) given.insert(given.end(), {"--subnet", subnet_});
   if (check_repeat_) given.emplace_back("--check-repeat");
   if (date_) given.insert(given.end(), {"--date", workbench::format_date(*date_)});
+  if (keeps_payloads_) given.emplace_back("--keep-payloads");
   return given;
 }
 
@@ -93,6 +109,8 @@ void SocketFlags::apply_to(workbench::TestOptions& options) const {
   options.sockets = options.sockets || has_sockets();
   options.subnet = subnet_;
   options.server = server_;
+  options.server_shares_files = shares_files_;
+  options.keeps_payloads = keeps_payloads_;
   options.check_repeat = check_repeat_;
   if (date_) options.date = date_;
   options.virtual_time = options.virtual_time || flag_given().has_value();

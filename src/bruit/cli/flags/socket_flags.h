@@ -1,5 +1,4 @@
-// --sockets, --server, --subnet, --check-repeat and --date, which `bruit test` and `bruit hunt`
-// share.
+// --sockets, --server and the other flags of virtual time that `bruit test` and `bruit hunt` share.
 #pragma once
 
 #include <CLI/App.hpp>
@@ -18,6 +17,10 @@ namespace bruit::cli {
 CLI::Option* add_date_option(CLI::App& app, std::optional<workbench::Date>& date,
                              const std::string& help);
 
+// `app` has --server, and the last arguments outlive the parse.
+CLI::Option* add_shared_files_flag(CLI::App& app, bool& shares_files);
+CLI::Option* add_payloads_flag(CLI::App& app, bool& keeps_payloads);
+
 class SocketFlags {
  public:
   // `real_time_flags` are flags of `app` that exclude these. This object outlives the parse.
@@ -25,6 +28,7 @@ class SocketFlags {
 
   bool has_server() const { return !server_.empty(); }
   const std::string& server() const { return server_; }
+  bool has_private_files() const { return has_server() && !shares_files_; }
   bool has_sockets() const { return sockets_ || has_server() || !subnet_.empty(); }
   const std::optional<workbench::Date>& date() const { return date_; }
   void set_date(workbench::Date date) { date_ = date; }
@@ -44,6 +48,8 @@ class SocketFlags {
   bool sockets_ = false;
   std::string server_;
   std::string subnet_;
+  bool shares_files_ = false;
+  bool keeps_payloads_ = false;
   bool check_repeat_ = false;
   std::optional<workbench::Date> date_;
 };

@@ -24,6 +24,7 @@ struct ReplayOptions {
   std::optional<workbench::Date> date;  // replaces that of the finding
   std::filesystem::path store;
   bool starts_cold = false;
+  bool keeps_payloads = false;
   std::vector<std::string> ignored{};  // in addition to what the finding's search has ignored
 };
 

@@ -203,7 +203,8 @@ void HuntSetup::read_subject() {
               "--fail-on",      "--ignore",     "--no-initial-sync", "--event-limit",
               "--virtual-time", "--sockets",    "--subnet",          "--check-repeat",
               "--date",         "--keep-going", "--no-warm-starts",  "--shard",
-              "--parts",        "--json",       "--junit",           "--store"});
+              "--parts",        "--json",       "--junit",           "--store",
+              "--keep-payloads"});
   application_ = std::make_shared<const workbench::Application>(
       application::read_application(application_file_));
   bounds_.use_rounds();
@@ -298,7 +299,6 @@ void HuntSetup::print_notes(const workbench::HuntPlan& plan,
       terminal::warn("note: a failure may not repeat: {}. {}\n", cause, remedy);
     }
   }
-  if (application_) note_missing_private_files(*application_);
   if (app_->count("--for") > 0 &&
       workbench::is_bare_number(app_->get_option("--for")->results().back())) {
     terminal::warn(
@@ -326,6 +326,7 @@ std::optional<std::string> HuntSetup::choose_time(workbench::HuntPlan& plan) con
   }
   if (application_) require_virtual_time("--app");
   if (const auto flag = sockets_.flag_given()) require_virtual_time(*flag);
+  require_private_files(application_.get(), sockets_);
   if (needy != plan.faults.end()) require_virtual_time("--kinds");
   if (needs_virtual_time_) require_virtual_time("--virtual-time");
   std::optional<std::string> obstacle = sandbox::sandbox_obstacle();
@@ -404,7 +405,7 @@ workbench::HuntPlan HuntSetup::plan_of_application() const {
   const bool wants_all =
       words.empty() || std::ranges::count(words, "all", with_standard_fault_name) > 0;
   for (const FaultKind kind : workbench::hunted_kinds()) {
-    const bool is_added = wants_all && application_->version > 1 && needs_sockets(kind);
+    const bool is_added = wants_all && needs_sockets(kind);
     if (is_added && std::ranges::count(kinds, kind) == 0) kinds.push_back(kind);
   }
   if (application_->is_command()) {
@@ -518,7 +519,7 @@ std::vector<std::string> words_of_subject(const CLI::App& command, const CLI::Ap
                                           std::span<const std::string> arguments) {
   std::vector<const CLI::Option*> options = strategy_flags.get_options();
   options.insert(options.end(), {command.get_option("--app"), command.get_option("--server"),
-                                 command.get_option("--bin")});
+                                 command.get_option("--shared-files"), command.get_option("--bin")});
   std::vector<std::string> words;
   for (const CLI::Option* option : options) {
     for (std::string& word : words_of(*option)) words.push_back(std::move(word));

@@ -69,12 +69,12 @@ std::string roff_keys_of_file() {
        {"blind-check",
         "What to do if the check passes without the services: \"warn\", \"refuse\" or \"accept\""},
        {"shell", "The shell of the steps: \"sh\" or \"sh -e\""},
-       {"files", "With \"private\" a service changes no real file, and with \"shared\" it does"},
-       {"shared", "The real directories that services with private files see and can change"},
+       {"files", "With \"private\" no command changes a real file, and with \"shared\" it does"},
+       {"shared", "The real directories that hosts with private files see and can change"},
        {"date", "The date at which the clocks start"},
        {"subnet", "The addresses of the hosts"},
        {"[services]", "Each entry is a name and a shell command, or a table with the keys below"},
-       {"[steps]", "The image in which the steps run"},
+       {"[steps]", "The volumes of the steps, and the image in which they run"},
        {"[environment]", "Variables for all commands"}});
 }
 

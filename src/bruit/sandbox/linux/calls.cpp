@@ -10,7 +10,6 @@
 #include "bruit/sandbox/linux/container/container_calls.h"
 #include "bruit/sandbox/linux/filter/call_classes.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
-#include "bruit/sandbox/linux/guard/guarded_calls.h"
 #include "bruit/sandbox/linux/handlers/file_time_calls.h"
 #include "bruit/sandbox/linux/host/line_buffering.h"
 #include "bruit/sandbox/linux/processes/own_processes.h"
@@ -49,7 +48,6 @@ Next dispatch_call(Machine& machine, Thread& thread) {
   }();
   if (const std::optional<Next> next = refuse_foreign_target(machine, thread)) return *next;
   if (machine.host) {
-    if (const std::optional<Next> next = refuse_unguarded_call(machine, thread)) return *next;
     if (const std::optional<Next> next = handle_host_call(machine, thread)) return *next;
   }
   const auto found = handlers.find(thread.tracee.number());
@@ -57,16 +55,14 @@ Next dispatch_call(Machine& machine, Thread& thread) {
 }
 
 Next with_file_times(Machine& machine, Thread& thread, decltype(CallRule::handler) handler) {
-  const AfterCall record = guard_real_files(machine, thread);
   if (auto& log = machine.neighbourhood.outside_log) log->on_call(machine, thread);
   const AfterCall after = date_files(machine, thread);
   const bool may_fail = may_fail_in_view(machine, thread);
   thread.result.reset();
   const std::optional<Next> in_container = handle_container_call(machine, thread);
   const Next next = in_container ? *in_container : handler(machine, thread);
-  if ((!record && !after && !may_fail) || next != Next::run || thread.is_repeating) return next;
+  if ((!after && !may_fail) || next != Next::run || thread.is_repeating) return next;
   const long result = thread.result ? *thread.result : thread.tracee.run_call();
-  if (record && result >= 0) record(result);
   if (after && result >= 0) after(result);
   if (may_fail) note_error_of_view(machine, thread, result);
   return next;

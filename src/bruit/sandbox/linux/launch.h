@@ -19,7 +19,6 @@ struct LaunchOptions {
   bool has_network = false;
   bool dates_files = false;
   bool has_append_only_files = false;
-  bool has_file_guard = false;
   bool may_have_prologues = false;  // warm/prologue.h
   const Namespaces* namespaces = nullptr;
   bool joins_outputs = false;  // Its stdout leads to Launched::errors too.

@@ -45,6 +45,8 @@ int reap_thread(pid_t tid) {
 
 const View* view_for(Neighbourhood& shared, const std::optional<Sandbox::Host>& host) {
   if (!host || !host->private_files) return nullptr;
+  // Without namespaces, its programs would not enter the view, and would change the real files.
+  if (host->mount_point.empty()) throw std::runtime_error("private files need namespaces");
   const auto [entry, is_new] = shared.views.try_emplace(host->index, *host);
   if (is_new && entry->second.image() != nullptr) {
     shared.prepared_files.merge(entry->second.copied_files());
@@ -58,7 +60,8 @@ std::optional<Namespaces> namespaces_for(const std::optional<Sandbox::Host>& hos
   if (view == nullptr)
     return Namespaces(host->directory, host->mount_point, host->output_directory);
   if (view->image() != nullptr) return Namespaces(view->namespaces());
-  return Namespaces(host->mount_point, host->mount_point, host_output_directory,
+  return Namespaces(host->mount_point, host->mount_point,
+                    host->output_directory.empty() ? "" : host_output_directory,
                     view->namespaces());
 }
 
@@ -70,11 +73,6 @@ struct stat create_append_only_file(const std::string& path) {
   if (!file.is_open() || ::fstat(file.get(), &status) != 0) throw_error("cannot create " + path);
   ::fchmod(file.get(), for_all);
   return status;
-}
-
-void begin_guard(const FileGuard& guard, std::optional<CreatedFiles>& created) {
-  if (!created) created.emplace(guard.ledger);
-  for (const Volume& volume : guard.files.volumes) created->make_directories(volume.path);
 }
 
 void release_futexes_of(const Machine& machine, const Process& process) {
@@ -102,7 +100,6 @@ Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
     if (!host->prepared_files.empty()) {
       neighbourhood.prepared_files.merge(unpack_files(host->prepared_files, host->directory, view));
     }
-    if (host->file_guard) begin_guard(*host->file_guard, neighbourhood.created_files);
     disk().set_root(host->directory, view);
     for (const std::string& path : host->append_only_files) {
       const struct stat file = create_append_only_file(path);
@@ -118,7 +115,6 @@ Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
               .has_network = network() != nullptr,
               .dates_files = dates_files(),
               .has_append_only_files = host && !host->append_only_files.empty(),
-              .has_file_guard = host && host->file_guard,
               .may_have_prologues = has_long_first_turns,
               .namespaces = namespaces ? &*namespaces : nullptr,
               .joins_outputs = options.joins_outputs,

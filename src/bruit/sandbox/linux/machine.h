@@ -19,7 +19,6 @@
 #include "bruit/sandbox/linux/clock_pages.h"
 #include "bruit/sandbox/linux/container/pretended_user.h"
 #include "bruit/sandbox/linux/door.h"
-#include "bruit/sandbox/linux/guard/created_files.h"
 #include "bruit/sandbox/linux/host/disk.h"
 #include "bruit/sandbox/linux/host/file_times.h"
 #include "bruit/sandbox/linux/host/namespaces.h"
@@ -255,8 +254,7 @@ struct Neighbourhood {
   std::optional<Network> network;
   FileTimes file_times;
   std::optional<OutsideLog> outside_log;
-  std::optional<CreatedFiles> created_files;  // once a host has a FileGuard
-  std::set<FileId> prepared_files;            // the regular ones of all hosts
+  std::set<FileId> prepared_files;  // the regular ones of all hosts
   std::optional<StartFile> warm_starts;
   std::vector<std::string> warm_programs;  // that have had a warm start
   std::map<std::uint32_t, View> views;     // of the hosts with private files
@@ -332,8 +330,6 @@ struct Machine {
   std::optional<Streams> streams;
   SpinDetector spin_detector;
   std::vector<Incident> incidents;
-  // The files that its FileGuard protects, and that a program has opened for writing.
-  std::set<FileId> opened_real_files;
   std::map<std::string, std::string> abstract_names;  // of Unix sockets, with the real ones
   std::optional<int> status;                          // of the first process
   std::optional<int> server_status;

@@ -205,6 +205,20 @@ void Tracer::unpack_directory(const std::string& archive, const std::string& dir
   unpack_files(archive, directory, nullptr);
 }
 
+void Tracer::watch_changes_of(std::uint32_t host) {
+  state_->neighbourhood.outside_log.value().watch_changes_of(host);
+}
+
+std::optional<UnsharedFile> Tracer::missed_change() const {
+  const auto& log = state_->neighbourhood.outside_log;
+  return log ? log->missed_change() : std::nullopt;
+}
+
+void Tracer::save_caches(std::uint32_t host) const {
+  const auto& views = state_->neighbourhood.views;
+  if (const auto view = views.find(host); view != views.end()) view->second.save_caches();
+}
+
 std::vector<UnsharedFile> Tracer::unshared_files() const {
   const auto& log = state_->neighbourhood.outside_log;
   return log ? log->unshared_files() : std::vector<UnsharedFile>();
@@ -248,7 +262,6 @@ std::vector<DiskLoss> Tracer::cut_power(std::uint32_t host, const PowerCut& cut,
                                         std::chrono::nanoseconds now) {
   Neighbourhood& shared = state_->neighbourhood;
   if (shared.network) shared.network->set_power(host, false);
-  if (shared.outside_log) shared.outside_log->on_power_cut(host);
   shared.disks[host].set_time(now);
   return shared.disks[host].cut_power(cut, shared.file_times);
 }

@@ -1,8 +1,14 @@
 #include "bruit/workbench/basics/text_shapes.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cctype>
 #include <cstddef>
+#include <sstream>
+
+#include "bruit/core/fnv.h"
+#include "bruit/core/mix.h"
 
 namespace bruit::workbench {
 namespace {
@@ -57,6 +63,28 @@ std::string first_words_of(std::string_view bytes) {
     words.append(words.empty() ? "" : " ").append(word.substr(0, word_size_max));
   }
   return words;
+}
+
+std::string hidden_word(std::string_view word) {
+  constexpr unsigned dropped_bits = 48;
+  if (word.starts_with('#')) return std::string(word);
+  return fmt::format("#{:04x}", core::mix(core::fnv1a(word)) >> dropped_bits);
+}
+
+std::string with_hidden_words(std::string_view words) {
+  std::string text;
+  std::istringstream in{std::string(words)};
+  for (std::string word; in >> word;) text += (text.empty() ? "" : " ") + hidden_word(word);
+  return text;
+}
+
+std::string without_hidden_words(std::string_view words) {
+  std::string text;
+  std::istringstream in{std::string(words)};
+  for (std::string word; in >> word;) {
+    if (!word.starts_with('#')) text += (text.empty() ? "" : " ") + word;
+  }
+  return text;
 }
 
 }  // namespace bruit::workbench

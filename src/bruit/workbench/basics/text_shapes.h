@@ -14,4 +14,10 @@ std::string without_numbers(std::string_view text);
 // if the bytes look encrypted or compressed.
 std::string first_words_of(std::string_view bytes);
 
+// "#3fa9": it tells words apart, and is too short to reveal one. A hidden word stays as it is.
+std::string hidden_word(std::string_view word);
+// Both take words with spaces between them.
+std::string with_hidden_words(std::string_view words);
+std::string without_hidden_words(std::string_view words);
+
 }  // namespace bruit::workbench

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <ctime>
+#include <optional>
 #include <ostream>
 #include <string>
 #include <system_error>
@@ -14,6 +15,7 @@
 #include <fmt/format.h>
 
 #include "bruit/platform/files.h"
+#include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/results_text.h"
 
@@ -24,6 +26,7 @@ namespace fs = std::filesystem;
 using std::chrono::milliseconds;
 
 constexpr const char* ignore_file_name = ".gitignore";
+constexpr std::string_view store_mark = "# Created by bruit, whose store holds only results.";
 
 [[noreturn]] void fail(std::string_view doing, const fs::path& what, std::string_view why) {
   throw StoreError(fmt::format("cannot {} {}: {}", doing, what.string(), why));
@@ -66,6 +69,49 @@ bool is_plain_name(std::string_view name) {
          name.find_first_of(std::string_view("/\0", 2)) == std::string_view::npos;
 }
 
+// Tools leave these in any directory, and another run may be replacing a link.
+bool is_stray_file(const std::string& name) {
+  return name == ignore_file_name || name == ".gitkeep" || name == ".keep" || name == ".DS_Store" ||
+         (name.starts_with('.') && name.ends_with(".tmp"));
+}
+
+// Jepsen's names begin as store_timestamp() does, and end with the time zone.
+bool is_timestamp(std::string name) {
+  std::ranges::replace_if(name, [](char c) { return c >= '0' && c <= '9'; }, '0');
+  return name.starts_with("00000000T000000.000");
+}
+
+bool is_link_to_run(const fs::path& path) {
+  std::error_code ignored;
+  return (path.filename() == "latest" || path.filename() == "current") &&
+         is_timestamp(fs::read_symlink(path, ignored).filename());
+}
+
+// Returns an entry that a store of Maelstrom or bruit would not have. The directory of a workload
+// is empty once its runs were deleted, and the links of the store then show what it is.
+std::optional<fs::path> find_foreign_entry(const fs::path& root) {
+  const bool has_link = is_link_to_run(root / "current") || is_link_to_run(root / "latest");
+  std::error_code error;
+  for (const fs::directory_entry& entry : fs::directory_iterator(root, error)) {
+    const std::string name = entry.path().filename();
+    if (is_stray_file(name) || is_link_to_run(entry)) continue;
+    bool is_known = has_link || name == "hunt";
+    for (const fs::directory_entry& inner : fs::directory_iterator(entry, error)) {
+      if (is_stray_file(inner.path().filename())) continue;
+      is_known = is_timestamp(inner.path().filename()) || is_link_to_run(inner) ||
+                 (name == "findings" && inner.path().filename().string().starts_with("shard-"));
+      if (!is_known) return inner.path();
+    }
+    if (!is_known || !entry.is_directory(error)) return entry.path();
+  }
+  return std::nullopt;
+}
+
+bool has_store_mark(const fs::path& root) {
+  std::string line;
+  return std::getline(std::ifstream(root / ignore_file_name), line) && line.starts_with(store_mark);
+}
+
 }  // namespace
 
 std::string store_timestamp(std::chrono::system_clock::time_point time) {
@@ -94,9 +140,17 @@ fs::path make_timed_folder(const fs::path& parent, std::chrono::system_clock::ti
 }
 
 void make_store(const fs::path& root) {
-  if (std::error_code ignored; fs::exists(root, ignored)) return;
   make_folder(root);
-  std::ofstream(root / ignore_file_name) << "# Created by bruit, whose store holds only results.\n*\n";
+  if (const auto foreign = has_store_mark(root) ? std::nullopt : find_foreign_entry(root)) {
+    throw StoreError(fmt::format(
+        "cannot use {} as the store: it has {}, which neither bruit nor Maelstrom has written. Name "
+        "a new or empty directory with --store",
+        root.string(), fit_to_show(foreign->string())));
+  }
+  // Only its owner can close a store, and some file systems have no modes.
+  std::error_code ignored;
+  fs::permissions(root, fs::perms::group_all | fs::perms::others_all, fs::perm_options::remove, ignored);
+  if (fs::is_empty(root, ignored)) std::ofstream(root / ignore_file_name) << store_mark << "\n*\n";
 }
 
 void remove_unused_store(const fs::path& root) {

@@ -64,7 +64,7 @@ bool is_remark(const Verdict::Finding& finding, const Verdict& verdict, const Hu
   }
   if (finding.kind == kinds::load_failed) return verdict.validity() == Validity::valid;
   return finding.kind != kinds::never_held && finding.kind != kinds::disk_event &&
-         finding.kind != kinds::interrupted && finding.kind != kinds::real_file;
+         finding.kind != kinds::interrupted && finding.kind != kinds::unshared_file;
 }
 
 // A search expects the load to fail, so it notes only the message of that failure.

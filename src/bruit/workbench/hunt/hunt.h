@@ -134,9 +134,8 @@ struct RoundProgress {
   bool is_fragile = false;         // HuntProgress::stopped is the first pilot, which did not pass.
   FileHashes files{};              // of the project, as the first pilot has read them
   bool awaits_blind_test = false;  // It is due, and has not ended.
-  // Either makes a search without a finding inconclusive. Each is whole sentences, or empty.
+  // It makes a search without a finding inconclusive, and is whole sentences, or empty.
   std::string blind_check{};
-  std::string leaked_state{};
 };
 
 // Its `runs` include those of shrinking and of reruns, and its other counts only the search.
@@ -225,9 +224,7 @@ struct HuntResult {
            !progress.gaps.empty() || progress.rounds.is_fragile;
   }
   // Whether it is inconclusive for a reason that more tests cannot remove.
-  bool has_flawed_tests() const {
-    return !progress.rounds.blind_check.empty() || !progress.rounds.leaked_state.empty();
-  }
+  bool has_flawed_tests() const { return !progress.rounds.blind_check.empty(); }
   // Whether `progress.stopped` belongs to the result.
   bool has_stopped_test() const {
     return !find && progress.stopped && (is_inconclusive() || progress.with_unread_data > 0);

@@ -56,15 +56,9 @@ void Trials::receive(TestJobs::Done done) {
   entry.has_ended = true;
 }
 
-void Trials::note_files(TestRecord& record) {
-  std::vector<std::string>& shared = record.repeatability.shared_files;
-  FileUses& files = record.seen.application.files;
-  for (std::string& path : leaked_state_.add(files)) {
-    if (std::ranges::count(shared, path) == 0) shared.push_back(std::move(path));
-  }
-  files = {.project = std::move(files.project), .are_private = files.are_private};
+void Trials::note_files(const TestRecord& record) {
+  const std::vector<std::string>& shared = record.repeatability.shared_files;
   shared_files_.insert(shared.begin(), shared.end());
-  progress_.rounds.leaked_state = leaked_state_.describe();
 }
 
 std::optional<Trial> Trials::take_ready() {

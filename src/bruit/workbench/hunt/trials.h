@@ -16,7 +16,6 @@
 #include <vector>
 
 #include "bruit/workbench/hunt/hunt.h"
-#include "bruit/workbench/hunt/summary/leaked_state.h"
 #include "bruit/workbench/hunt/test_jobs.h"
 
 namespace bruit::workbench {
@@ -99,7 +98,7 @@ class Trials {
   void launch(Entry& entry);
   void receive(TestJobs::Done done);
   std::optional<Trial> take_ready();
-  void note_files(TestRecord& record);
+  void note_files(const TestRecord& record);
   void note_time();
 
   const HuntLimits& limits_;
@@ -116,7 +115,6 @@ class Trials {
   bool trusts_warm_starts_ = true;
   std::set<FailureKeys> cold_failures_;
   std::set<std::string> shared_files_;
-  LeakedState leaked_state_;
 };
 
 }  // namespace bruit::workbench

@@ -358,7 +358,7 @@ class ApplicationJudge : ApplicationFindings {
   // A check may also pass because it cannot see a file, as one that looks for errors in a log does.
   void note_private_files() {
     Sentences notes = has_named_unshared_files_ ? Sentences() : record.files.unshared;
-    notes.insert(notes.end(), {record.files.why_shared, record.files.cold_caches});
+    notes.push_back(record.files.cold_caches);
     std::ranges::copy(record.files.volumes, std::back_inserter(notes));
     for (std::string& text : notes) {
       if (!text.empty()) add(finding_kinds::private_files, Severity::note, {std::move(text)});

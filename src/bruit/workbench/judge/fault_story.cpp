@@ -59,6 +59,12 @@ std::string name_with_receiver(const PacketRecord& packet, const Fault& fault,
   return node_of(fault) == packet.from ? name : name + " to " + hosts[packet.to];
 }
 
+// With a space before it; empty if the request has no name.
+std::string name_after_request(const PacketRecord& packet, std::span<const PacketRecord> packets) {
+  const PacketRecord& head = head_of_message(packet, packets);
+  return head.name().empty() ? "" : " " + head.quoted_name();
+}
+
 // The latest request that no packet has answered by the end of `packets`.
 std::string describe_open_request(std::span<const PacketRecord> packets,
                                   const std::vector<std::string>& hosts) {
@@ -67,8 +73,8 @@ std::string describe_open_request(std::span<const PacketRecord> packets,
     if (packet->is_reply) {
       answered.emplace(packet->to, packet->from);
     } else if (!packet->words.empty() && !answered.contains({packet->from, packet->to})) {
-      return fmt::format(" By then, {} had not answered the request {} of {}.", hosts[packet->to],
-                         head_of_message(*packet, packets).quoted_name(), hosts[packet->from]);
+      return fmt::format(" By then, {} had not answered the request{} of {}.", hosts[packet->to],
+                         name_after_request(*packet, packets), hosts[packet->from]);
     }
   }
   return {};
@@ -79,8 +85,8 @@ std::string describe_next_request(std::span<const PacketRecord> later, const Obs
   const auto next = std::ranges::find_if(
       later, [](const PacketRecord& each) { return !each.is_reply && !each.words.empty(); });
   if (next == later.end()) return {};
-  return fmt::format(" The request {} of {} to {} came next.",
-                     head_of_message(*next, seen.packets).quoted_name(), hosts[next->from],
+  return fmt::format(" The request{} of {} to {} came next.",
+                     name_after_request(*next, seen.packets), hosts[next->from],
                      hosts[next->to]);
 }
 
@@ -88,7 +94,7 @@ std::string describe_words_of(const PacketRecord& packet, const Observations& se
   if (const PacketRecord& head = head_of_message(packet, seen.packets); &head != &packet) {
     return fmt::format(" The packet at that moment was a part of {}.", head.quoted_name());
   }
-  if (packet.label.empty() && packet.words.empty()) return {};
+  if (packet.name().empty()) return {};
   return fmt::format(" The packet at that moment {} {}.",
                      packet.label.empty() ? "began with" : "was", packet.quoted_name());
 }

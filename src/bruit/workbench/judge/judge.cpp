@@ -471,8 +471,8 @@ class Judge {
     } else if (end.kind == EarlyEnd::Kind::abandoned) {
       finding.kind = finding_kinds::needs_real_time;
       finding.severity = Severity::doubt;
-    } else if (end.kind == EarlyEnd::Kind::real_file) {
-      finding.kind = finding_kinds::real_file;
+    } else if (end.kind == EarlyEnd::Kind::unshared_file) {
+      finding.kind = finding_kinds::unshared_file;
       finding.severity = Severity::doubt;
     } else if (end.kind == EarlyEnd::Kind::over_budget) {
       finding.kind = end.node ? finding_kinds::runaway : finding_kinds::event_limit;

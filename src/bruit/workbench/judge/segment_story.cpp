@@ -154,7 +154,7 @@ std::string SegmentStory::calls_of(const SegmentObservations::Race& race,
       remark = call.connection == race.copy.connection ? " (the copy)" : " (the original)";
     text += fmt::format("\n    {:>9}  {} -> {}{}: {}{}", moment_text(call.at),
                         options_.nodes[call.from], options_.nodes[call.to], remark,
-                        call.label.empty() ? call.shown : call.label,
+                        call.content(),
                         &call == &struck && call.from != step_host ? "  [held]" : "");
   }
   return text;

@@ -47,12 +47,6 @@ std::vector<std::string> Application::environment_of(std::uint32_t host) const {
   return variables;
 }
 
-bool Application::accepts_sharing_of(std::string_view path) const {
-  return accepts_shared_files || std::ranges::any_of(shared_directories, [&](const auto& each) {
-           return path.starts_with(each + "/");
-         });
-}
-
 std::vector<std::string> Application::users_of_volume(std::string_view name) const {
   std::vector<std::string> users;
   for (const ServiceHost& host : hosts) {

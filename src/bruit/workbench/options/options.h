@@ -233,6 +233,10 @@ struct TestOptions {
   std::string subnet{};
   // A shell command that runs beside each node; empty if there is none. It needs `sockets`.
   std::string server{};
+  // The server and its adapter use the real files, instead of private ones.
+  bool server_shares_files = false;
+  // The run keeps the bytes of packets, which may be secret, beside their names.
+  bool keeps_payloads = false;
   // One successful operation is enough for Maelstrom's :stats, instead of one of each kind.
   bool allows_failures = false;
   // The kinds of warnings that make a test invalid, such as "empty-read".

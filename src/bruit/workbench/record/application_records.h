@@ -93,7 +93,6 @@ struct InterruptedCall {
 // What became of the private files of the services. Each text is whole sentences.
 struct PrivateFilesRecord {
   bool are_private = false;
-  std::string why_shared{};  // set if the file asks for private files, and the machine refuses
   std::vector<std::string> unshared{};  // on the paths that one host wrote and another used
   std::string cold_caches{};
   std::vector<std::string> volumes{};  // on those that no disk fault reaches

@@ -66,9 +66,17 @@ std::string PacketRecord::label_words() const {
   return first.empty() ? "value" : first;
 }
 
+std::string PacketRecord::name() const {
+  return label.empty() ? without_hidden_words(words) : label;
+}
+
+std::string PacketRecord::content() const {
+  if (!label.empty() || !shown.empty()) return label.empty() ? shown : label;
+  return std::string(trim(fmt::format("{} [{}]", name(), count_of(size, "byte"))));
+}
+
 std::string PacketRecord::quoted_name() const {
-  if (label.empty() && words.empty()) return "a packet";
-  return fmt::format("\"{}\"", label.empty() ? words : label);
+  return name().empty() ? "a packet" : fmt::format("\"{}\"", name());
 }
 
 std::vector<NumberedSegment> numbered_segments(std::span<const PacketRecord> packets) {

@@ -26,8 +26,9 @@ struct PacketRecord {
   std::uint32_t to = 0;
   std::uint32_t size = 0;
   bool is_reply = false;  // Its sender has accepted the connection.
-  std::string words{};    // as first_words_of() in text_shapes.h returns them
-  std::string shown{};    // its first bytes, fit to be shown
+  // As first_words_of() in text_shapes.h returns them. Those that may be secret are hidden.
+  std::string words{};
+  std::string shown{};  // its first bytes, fit to be shown, if the test keeps payloads
   Kind kind = Kind::data;
   core::Duration sent{};
   std::uint64_t connection = 0;  // the same in both directions; zero for a datagram
@@ -41,6 +42,10 @@ struct PacketRecord {
   bool has_data() const { return size > 0; }
   // What it shares with the packets that are like it. It is not empty if there is a label.
   std::string label_words() const;
+  // Its label, or else its readable words. It may be empty.
+  std::string name() const;
+  // Its label, or else what the record has of its payload. It is never empty.
+  std::string content() const;
   // "COMMIT" with its quotes, or "a packet".
   std::string quoted_name() const;
   // Sets `size`, `words` and `shown`. `head` has at least the first 100 of its bytes.

@@ -150,9 +150,6 @@ void each_field(Of<DiskObservations> auto& value, auto& field) {
 }
 
 void each_field(Of<FileUses> auto& value, auto& field) {
-  field("observed", value.observed);
-  field("left", value.left);
-  field("spared", value.spared);
   field("project", value.project);
   field("are_private", value.are_private);
   field("warm_programs", value.warm_programs);

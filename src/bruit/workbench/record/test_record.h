@@ -42,11 +42,7 @@ struct ClientObservations {
   Timeouts timeouts{};                 // if it is invalid
 };
 
-// The first three are as in sandbox/outside_files.h.
 struct FileUses {
-  std::vector<std::string> observed{};
-  std::vector<std::string> left{};
-  std::vector<std::string> spared{};
   FileHashes project{};  // the inputs below the application's directory, if the test had no fault
   bool are_private = false;                  // The services had private files.
   std::vector<std::string> warm_programs{};  // that were copies of a started process

@@ -68,6 +68,9 @@ std::string describe_differences(const TestOptions& options, const std::filesyst
   const std::optional<LineDifference> message = first_difference(one, other, "messages.log");
   if (message && (!earliest || message->time() < earliest->time())) earliest = message;
   std::string text = earliest ? describe_difference(*earliest) : "";
+  if (earliest && earliest->file == "packets.log" && !options.keeps_payloads) {
+    text += "\n    To see the bytes of these packets, add --keep-payloads.";
+  }
   for (const std::string& node : options.nodes) {
     for (const char* const ending : {".server.log", ".log"}) {
       if (const auto lines = first_difference(one, other, "node-logs/" + node + ending)) {

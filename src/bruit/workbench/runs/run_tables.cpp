@@ -53,9 +53,6 @@ std::string table_of_files(const FileUses& uses) {
   };
   if (uses.are_private) add("private", {"/"});
   add("warm", uses.warm_programs);
-  add("observed", uses.observed);
-  add("left", uses.left);
-  add("spared", uses.spared);
   for (const auto& [path, hash] : uses.project) add(hash, {path});
   return text;
 }
@@ -64,14 +61,7 @@ std::string table_of_files(const FileUses& uses) {
 
 FileUses file_uses_of(const sandbox::OutsideFiles& files, const Application& application,
                       bool hashes_inputs) {
-  const auto unaccepted = [&](std::vector<std::string> paths) {
-    std::erase_if(paths,
-                  [&](const std::string& path) { return application.accepts_sharing_of(path); });
-    return paths;
-  };
-  FileUses uses{.observed = unaccepted(files.observed),
-                .left = unaccepted(files.left),
-                .spared = unaccepted(files.spared),
+  FileUses uses{.are_private = application.rules.has_private_files,
                 .warm_programs = files.warm_programs};
   const std::string project = std::filesystem::path(application.directory) / "";
   for (const std::string& path : files.inputs) {

@@ -1,6 +1,9 @@
-// The properties of a system that keep every run in virtual time from being called repeatable.
+// The properties of a system that keep every run in virtual time from being called repeatable, or
+// from having private files.
 #pragma once
 
+#include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -25,5 +28,14 @@ std::vector<SystemObstacle> system_obstacles();
 
 // Returns an empty string for any other cause.
 std::string_view remedy_for(std::string_view cause);
+
+// As a SystemObstacle.
+struct FilesObstacle {
+  std::string cause;
+  std::string_view remedy;
+};
+// Returns nothing if the hosts of a project in this canonical directory can have private files.
+// Takes some milliseconds.
+std::optional<FilesObstacle> obstacle_to_private_files(const std::string& project);
 
 }  // namespace bruit::workbench

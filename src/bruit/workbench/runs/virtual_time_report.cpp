@@ -96,10 +96,6 @@ void VirtualTimeReport::add_to(EdnMap& results) const {
   results.set("environment-hash", fmt::format("{:016x}", environment_hash));
   results.set("waited-in-real-time", seconds_of(waited));
   results.set("shared-files", EdnVector{{shared_files.begin(), shared_files.end()}});
-  if (application) {
-    results.set("unaccepted-shared-files",
-                EdnVector{{unaccepted_files.begin(), unaccepted_files.end()}});
-  }
   const DiskObservations& disks = seen.disks;
   if (disks.has_synced || !disks.damaged_files.empty()) {
     EdnVector files;
@@ -120,7 +116,8 @@ Repeatability VirtualTimeReport::repeatability() const {
   return {.is_repeatable = obstacles.empty(),
           .obstacle = obstacles.empty() ? std::string() : obstacles.back(),
           .trace_hash = fmt::format("{:016x}", trace_hash),
-          .shared_files = application ? unaccepted_files : shared_files,
+          // An application has only the real files that its own file has asked for.
+          .shared_files = application ? std::vector<std::string>() : shared_files,
           .waited_in_real_time = waited};
 }
 

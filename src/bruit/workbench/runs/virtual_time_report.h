@@ -23,8 +23,6 @@ struct VirtualTimeReport {
   std::vector<std::string> obstacles{};
   std::vector<std::string> remarks{};       // on incidents that leave it repeatable
   std::vector<std::string> shared_files{};  // that the nodes read and changed
-  // Those of them whose sharing the file of an application does not accept.
-  std::vector<std::string> unaccepted_files{};
   std::vector<std::string> foreign_files{};  // that the nodes read and another program changed
   std::vector<std::string> departures{};     // from Linux's behaviour, which are repeatable
   std::optional<TrafficTotals> traffic{};    // with sockets

@@ -139,8 +139,7 @@ std::string describe_pace_of_round(const workbench::HuntProgress& progress, bool
 }
 
 std::string describe_doubts_of_round(const workbench::HuntProgress& progress) {
-  if (!progress.rounds.blind_check.empty()) return "; the check passes without services";
-  return progress.rounds.leaked_state.empty() ? "" : "; the tests share files";
+  return progress.rounds.blind_check.empty() ? "" : "; the check passes without services";
 }
 
 std::string describe_rounds(const workbench::HuntProgress& progress,

@@ -19,13 +19,15 @@
 #include "bruit/sandbox/linux/calls.h"
 #include "bruit/sandbox/linux/container/container_calls.h"
 #include "bruit/sandbox/linux/filter/call_classes.h"
-#include "bruit/sandbox/linux/guard/guarded_calls.h"
 #include "bruit/sandbox/linux/handlers/file_time_calls.h"
 #include "bruit/sandbox/linux/host/line_buffering.h"
 #include "bruit/sandbox/linux/warm/prologue.h"
 
 namespace bruit::sandbox {
 namespace {
+
+// FICLONE, whose header conflicts with <sys/mount.h> in older C libraries.
+constexpr std::uint32_t clone_file_request = 0x40049409;
 
 class FilterBuilder {
  public:
@@ -150,13 +152,6 @@ void stop_at_container_calls(std::vector<std::uint32_t>& actions) {
   }
 }
 
-void stop_at_guarded_calls(FilterBuilder& filter, std::vector<std::uint32_t>& actions) {
-  filter.stop_at_ioctl(clone_file_request, quiet_call);
-  for (const long number : guarded_calls()) {
-    if (actions[number] == SECCOMP_RET_ALLOW) actions[number] = SECCOMP_RET_TRACE | quiet_call;
-  }
-}
-
 }  // namespace
 
 std::vector<sock_filter> make_call_filter(const LaunchOptions& options) {
@@ -169,7 +164,6 @@ std::vector<sock_filter> make_call_filter(const LaunchOptions& options) {
   if (options.may_have_prologues) stop_at_ends_of_prologues(actions);
   if (options.has_image) stop_at_container_calls(actions);
   FilterBuilder filter;
-  if (options.has_file_guard) stop_at_guarded_calls(filter, actions);
   if (options.has_disk) {
     // The arguments decide whether the rules need to see these calls.
     constexpr std::array<long, 3> by_arguments{SYS_ioctl, SYS_mmap, SYS_fcntl};

@@ -173,10 +173,7 @@ OpenCall::OpenCall(const Tracee& tracee)
   if (tracee.number() == SYS_creat) {
     flags = O_WRONLY | O_CREAT | O_TRUNC;
   } else if (tracee.number() == openat2_number) {
-    constexpr Word in_root = 0x10;
-    const auto how = tracee.get<OpenHow>(tracee.arg(2));
-    flags = static_cast<int>(how.flags);
-    has_own_root = (how.resolve & in_root) != 0;
+    flags = static_cast<int>(tracee.get<OpenHow>(tracee.arg(2)).flags);
   } else {
     flags = tracee.int_arg(has_directory ? 2 : 1);
   }

@@ -75,7 +75,6 @@ struct OpenCall {
 
   bool has_directory = false;
   int flags = 0;
-  bool has_own_root = false;  // RESOLVE_IN_ROOT, which path() does not express
 };
 
 }  // namespace bruit::sandbox

@@ -2,8 +2,10 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <optional>
 #include <string_view>
@@ -72,7 +74,7 @@ void OutsideLog::on_call(const Machine& machine, const Thread& thread) {
         {"unlinkat", {{replace, 1, true}}},
         {"rename", {{read, 0, false}, {replace, 0, false}, {replace, 1, false}}},
         {"renameat renameat2", {{read, 1, true}, {replace, 1, true}, {replace, 3, true}}},
-        {"open openat openat2 creat", {}}};
+        {"open openat openat2 creat getdents getdents64", {}}};
     std::unordered_map<long, std::vector<Argument>> by_number;
     for (const auto& [names, arguments] : table) {
       for (const long number : numbers_of_calls(names)) by_number.emplace(number, arguments);
@@ -81,6 +83,9 @@ void OutsideLog::on_call(const Machine& machine, const Thread& thread) {
   }();
   const auto rule = rules.find(thread.tracee.number());
   if (rule == rules.end()) return;
+  if (rule->first == SYS_getdents64 || rule->first == SYS_getdents) {
+    return on_listing(machine, thread);
+  }
   if (rule->second.empty()) return on_open(machine, thread);
   for (const auto& [access, index, has_directory] : rule->second) {
     const GuestPath path = path_in(thread.tracee, index, has_directory);
@@ -101,6 +106,8 @@ void OutsideLog::on_open(const Machine& machine, const Thread& thread) {
   const bool is_new = has(O_CREAT) && !status_of(machine, thread, given);
   // Such a call fails if an earlier test has left the file, as with a stale lock.
   if (has(O_CREAT | O_EXCL) && !is_new) return note(machine, path, Access::examine);
+  // SQLite would create an empty database in place of the one that the watched host has filled.
+  if (is_new && has(O_RDWR) && !has(O_TRUNC)) look_for_change(machine, path, Access::read);
   if (is_new || has(O_TRUNC)) return note(machine, path, Access::replace);
   if ((call.flags & O_ACCMODE) != O_WRONLY) note(machine, path, Access::read);
   if ((call.flags & O_ACCMODE) != O_RDONLY) note(machine, path, Access::change);
@@ -119,86 +126,84 @@ void OutsideLog::on_lookup(const Machine& machine, const std::string& path, int 
   }
 }
 
+const View* OutsideLog::watched_view(const Machine& machine) const {
+  if (!watched_ || missed_change_ || machine.host->index == *watched_) return nullptr;
+  const auto& views = machine.neighbourhood.views;
+  const auto view = views.find(*watched_);
+  return view != views.end() && view->second.may_have_changes() ? &view->second : nullptr;
+}
+
+// Hosts often create the same directory, so a directory counts only if a host opens it, and the
+// machine lacks it. A listing of any other one reaches on_listing().
+void OutsideLog::look_for_change(const Machine& machine, const std::string& path, Access access) {
+  const View* const view = watched_view(machine);
+  const std::uint32_t host = machine.host->index;
+  if (view == nullptr || users_[path].copy_owners.contains(host)) return;
+  std::optional<std::string> changed = view->changed_file(path);
+  if (!changed && access != Access::examine && ::access(path.c_str(), F_OK) != 0) {
+    changed = view->changed_entry(path);
+  }
+  if (changed) missed_change_ = {*changed, watched_.value(), host};
+}
+
+// Python lists each directory of its modules, where a step may also have written a report. A
+// listing of /tmp never has the entries of others.
+void OutsideLog::on_listing(const Machine& machine, const Thread& thread) {
+  const View* const view = watched_view(machine);
+  if (view == nullptr) return;
+  const std::string directory =
+      outside_path_of(machine, thread.tracee.path_of(thread.tracee.int_arg(0)));
+  if (directory.empty() || directory == "/tmp") return;
+  const std::optional<std::string> changed = view->changed_entry(directory);
+  const auto is_module = [](const auto& entry) { return entry.extension() == ".py"; };
+  if (changed && std::ranges::none_of(entries_of(directory), is_module)) {
+    missed_change_ = {*changed, watched_.value(), machine.host->index};
+  }
+}
+
 bool OutsideLog::note_user(const Machine& machine, const std::string& path, Access access) {
   const std::uint32_t host = machine.host->index;
-  const bool is_copy = machine.view != nullptr && machine.view->copies(path);
   Users& users = users_[path];
   if (access == Access::examine || access == Access::read) {
     (access == Access::read ? users.readers : users.examiners).insert(host);
-    if (is_copy) users.copy_users.insert(host);
     return !users.copy_owners.contains(host);
   }
-  if (!is_copy) {
-    for (const std::uint32_t user : users.copy_users) users.missed_writes.emplace(host, user);
-    return true;
-  }
+  if (machine.view == nullptr || !machine.view->copies(path)) return true;
   users.copy_writers.insert(host);
+  if (host == watched_) std::erase_if(users.copy_owners, [&](auto each) { return each != host; });
   if (access == Access::replace) users.copy_owners.insert(host);
   return false;
 }
 
 void OutsideLog::note(const Machine& machine, const std::string& path, Access access) {
   if (path.empty()) return;
-  const std::uint32_t host = machine.host->index;
+  if (access != Access::change && access != Access::replace) look_for_change(machine, path, access);
   if (access == Access::list) {
-    listed_[path].insert(host);
+    listed_[path].insert(machine.host->index);
     return;
   }
-  if (!note_user(machine, path, access)) return;
+  if (!note_user(machine, path, access) || access == Access::examine) return;
   Use& use = uses_[path];
-  if (access == Access::examine) {
-    use.was_examined = use.was_examined || !use.is_replaced;
-  } else if (access == Access::read) {
+  if (access == Access::read) {
     use.was_read = use.was_read || !use.is_replaced;
-    use.was_spared = use.was_spared || use.crashed_writers.contains(host);
     if (const auto source = source_of_compiled_module(path)) note(machine, *source, access);
-  } else if (access == Access::change) {
-    use.writers.insert(host);
   } else {
-    // `rm` and `cp` examine the file that they are about to discard, and learn nothing by that.
-    use = {.was_read = use.was_read,
-           .is_replaced = true,
-           .was_spared = use.was_spared,
-           .writers = {host},
-           .crashed_writers = {}};
-  }
-}
-
-void OutsideLog::on_power_cut(std::uint32_t host) {
-  for (auto& [path, use] : uses_) {
-    if (use.writers.contains(host)) use.crashed_writers.insert(host);
+    use.is_written = true;
+    use.is_replaced = use.is_replaced || access == Access::replace;
   }
 }
 
 OutsideFiles OutsideLog::files(std::timespec began) const {
   std::error_code ignored;
-  const std::filesystem::path project = std::filesystem::current_path(ignored);
-  CacheFinder caches(project);
+  CacheFinder caches(std::filesystem::current_path(ignored));
   OutsideFiles files;
   for (const auto& [path, use] : uses_) {
-    if (use.was_examined || use.was_read) files.observed.push_back(path);
-    if (!use.was_read && use.writers.empty()) continue;
     struct stat file {};
-    const bool exists = ::lstat(path.c_str(), &file) == 0 && !S_ISDIR(file.st_mode);
-    if ((!exists && !use.was_spared) || caches.contain(path)) continue;
-    if (use.was_spared) files.spared.push_back(path);
-    if (!exists) continue;
+    if (!use.was_read || ::lstat(path.c_str(), &file) != 0 || S_ISDIR(file.st_mode)) continue;
     // A file that was opened for writing may never have been written.
-    const bool has_changed = !use.writers.empty() && has_changed_since(file, began);
-    if (has_changed) {
-      files.left.push_back(path);
-    } else if (use.was_read) {
-      files.inputs.push_back(path);
-    }
+    const bool has_changed = use.is_written && has_changed_since(file, began);
+    if (!has_changed && !caches.contain(path)) files.inputs.push_back(path);
   }
-  // Runtimes and test runners list the directories of the sources, where a log may be written too.
-  auto without_inputs = listed_;
-  for (const std::string& input : files.inputs) {
-    for (std::string path = input; !path.empty(); path.erase(path.rfind('/'))) {
-      without_inputs.erase(path);
-    }
-  }
-  for (const auto& listed : without_inputs) files.observed.push_back(listed.first + "/");
   return files;
 }
 
@@ -244,16 +249,13 @@ std::vector<UnsharedFile> OutsideLog::unshared_files() const {
   CacheFinder caches(std::filesystem::current_path(ignored));
   std::vector<UnsharedFile> files;
   for (const auto& [path, users] : users_) {
-    if ((users.copy_writers.empty() && users.missed_writes.empty()) || caches.contain(path))
-      continue;
+    if (users.copy_writers.empty() || caches.contain(path)) continue;
     const std::set<std::uint32_t> readers = readers_of(path, users);
-    auto pairs = users.missed_writes;
     for (const std::uint32_t writer : users.copy_writers) {
       for (const std::uint32_t reader : readers) {
-        if (reader != writer) pairs.emplace(writer, reader);
+        if (reader != writer) files.push_back({path, writer, reader});
       }
     }
-    for (const auto& [writer, reader] : pairs) files.push_back({path, writer, reader});
   }
   return files;
 }

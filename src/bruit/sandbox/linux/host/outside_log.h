@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <ctime>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -15,6 +16,7 @@ namespace bruit::sandbox {
 
 struct Machine;
 struct Thread;
+class View;
 
 class OutsideLog {
  public:
@@ -22,7 +24,10 @@ class OutsideLog {
   void on_call(const Machine& machine, const Thread& thread);
   // The same for an open() of an absolute path with these flags, which change nothing.
   void on_lookup(const Machine& machine, const std::string& path, int flags);
-  void on_power_cut(std::uint32_t host);
+
+  // As in Tracer.
+  void watch_changes_of(std::uint32_t host) { watched_ = host; }
+  const std::optional<UnsharedFile>& missed_change() const { return missed_change_; }
 
   // `began` is the start of the test, on the clock that dates files.
   OutsideFiles files(std::timespec began) const;
@@ -38,24 +43,17 @@ class OutsideLog {
     replace,  // It discards the contents, or removes the file.
   };
   struct Use {
-    // These two concern what the file was before the test.
-    bool was_examined = false;
-    bool was_read = false;
+    bool was_read = false;  // as it was before the test
     bool is_replaced = false;
-    bool was_spared = false;
-    std::set<std::uint32_t> writers;          // hosts, since it was last replaced
-    std::set<std::uint32_t> crashed_writers;  // those of them that have lost their power since
+    bool is_written = false;
   };
   // The hosts that have used a path, whether they have their own copy of it or not.
   struct Users {
     std::set<std::uint32_t> examiners;
     std::set<std::uint32_t> readers;
-    std::set<std::uint32_t> copy_users;  // They have looked for it among their private files.
     std::set<std::uint32_t> copy_writers;
-    std::set<std::uint32_t> copy_owners;  // They have replaced their copy.
-    // Each writer of the real file, with a host that had looked for its copy before. An overlay
-    // remembers what it has found, so that host may never see the change.
-    std::set<std::pair<std::uint32_t, std::uint32_t>> missed_writes;
+    // They have replaced their copy, and the watched host has not written its own since.
+    std::set<std::uint32_t> copy_owners;
   };
 
   // Returns whether the access concerns the real file.
@@ -64,7 +62,13 @@ class OutsideLog {
   bool is_listed_for_output(const std::string& directory, std::uint32_t host) const;
   void on_open(const Machine& machine, const Thread& thread);
   void note(const Machine& machine, const std::string& path, Access access);
+  // Null unless the watched host is another one, and may have changed a file.
+  const View* watched_view(const Machine& machine) const;
+  void look_for_change(const Machine& machine, const std::string& path, Access access);
+  void on_listing(const Machine& machine, const Thread& thread);
 
+  std::optional<std::uint32_t> watched_;
+  std::optional<UnsharedFile> missed_change_;
   std::map<std::string, Use> uses_;
   std::map<std::string, Users> users_;
   std::map<std::string, std::set<std::uint32_t>> listed_;                // with the hosts

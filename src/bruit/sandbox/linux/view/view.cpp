@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <sys/statvfs.h>
 #include <sys/sysmacros.h>
-#include <sys/xattr.h>
 
 #include <algorithm>
 #include <array>
@@ -12,6 +11,7 @@
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/throw_error.h"
+#include "bruit/sandbox/linux/view/layer_files.h"
 #include "bruit/sandbox/linux/view/view_plan.h"
 
 namespace bruit::sandbox {
@@ -19,13 +19,6 @@ namespace {
 
 std::string path_through(const Descriptor& directory) {
   return "/proc/self/fd/" + std::to_string(directory.get());
-}
-
-// It is all zeros if there is no such file.
-struct stat status_at(const std::string& path) {
-  struct stat status {};
-  ::lstat(path.c_str(), &status);
-  return status;
 }
 
 bool is_writable_tree(const std::string& path) {
@@ -38,22 +31,17 @@ bool is_private_mount(const Image::Mount& mount) {
   return !mount.is_read_only && (mount.kind == Kind::own || mount.kind == Kind::copy);
 }
 
-FileTime modification_of(const struct stat& file) {
-  return {file.st_mtim.tv_sec, file.st_mtim.tv_nsec};
-}
-
-// The kernel's Documentation/filesystems/overlayfs.rst describes these attributes.
-bool hides_lower_directory(const std::string& upper) {
-  constexpr std::array names{"trusted.overlay.opaque", "trusted.overlay.redirect",
-                             "user.overlay.opaque"};
-  return std::ranges::any_of(
-      names, [&](const char* name) { return ::lgetxattr(upper.c_str(), name, nullptr, 0) > 0; });
+std::uint64_t free_inodes_of(const Descriptor& tree) {
+  struct statvfs system {};
+  ::fstatvfs(tree.get(), &system);
+  return system.f_ffree;
 }
 
 }  // namespace
 
 View::View(const Sandbox::Host& host)
-    : image_(host.private_files->image),
+    : project_(host.private_files->project),
+      image_(host.private_files->image),
       names_(image_ ? ViewNames() : ViewNames(host.private_files->project)),
       caches_(host.private_files->project) {
   const ViewPlan plan = plan_view(host);
@@ -64,14 +52,20 @@ View::View(const Sandbox::Host& host)
   });
   if (!root_.is_open() || !upper_.is_open()) throw_error("cannot open the private files of a host");
   const std::string root = path_through(root_);
+  first_free_inodes_ = free_inodes_of(upper_);
+  std::timespec now{};
+  ::clock_gettime(CLOCK_REALTIME_COARSE, &now);
+  created_ = {now.tv_sec, now.tv_nsec};
   if (image_) {
+    project_ = image_->directory;
     layers_ = plan.layers;
-    caches_ = CacheFinder(image_->directory, root);
+    caches_ = current_caches();
     real_trees_ = {host_mount_directory, host_output_directory};
   } else {
     real_trees_ = host.private_files->shared;
     real_trees_.emplace_back("/run");
     for (const auto& [path, source] : host.private_files->volumes) {
+      volumes_.push_back(path);
       if (!source.empty()) real_trees_.push_back(path);
     }
   }
@@ -101,6 +95,23 @@ std::string View::upper_path(const std::string& path) const {
     if (lies_in(path, top)) below = upper + path.substr(top.size());
   }
   return path_through(upper_) + below;
+}
+
+CacheFinder View::current_caches() const { return CacheFinder(project_, path_through(root_)); }
+
+// A change of a file of the lower layer takes an inode of the upper one, and so does its removal.
+bool View::may_have_changes() const {
+  return !copies_.empty() || !volumes_.empty() || free_inodes_of(upper_) != first_free_inodes_;
+}
+
+bool View::is_in_volume(const std::string& path) const {
+  return std::ranges::any_of(volumes_, [&](const auto& volume) { return lies_in(path, volume); });
+}
+
+bool View::is_new(const std::string& path) const {
+  std::string original = path_on_machine(path);
+  if (original.empty() && image_) original = image_->root + path;
+  return is_in_volume(path) || status_at(original).st_ino == 0;
 }
 
 const Image::Mount* View::mount_of(const std::string& path) const {
@@ -182,6 +193,7 @@ void View::expect_room(std::uint64_t bytes) const {
 void View::add_written_files(const std::string& top, std::vector<WrittenFile>& files) const {
   namespace fs = std::filesystem;
   const std::string upper = upper_path(top);
+  CacheFinder caches = current_caches();
   std::error_code error;
   for (fs::recursive_directory_iterator entry(upper, fs::directory_options::skip_permission_denied,
                                               error);
@@ -190,9 +202,11 @@ void View::add_written_files(const std::string& top, std::vector<WrittenFile>& f
     const struct stat file = status_at(entry->path());
     const auto copy = copies_.find(path);
     const bool is_mere_copy = copy != copies_.end() && copy->second == modification_of(file);
-    if (!S_ISREG(file.st_mode) || !covers(path) || is_mere_copy) continue;
+    // The plan hides the machine's sockets by whiteouts.
+    const bool is_removed = is_whiteout(file) && !is_new(path) && !S_ISSOCK(status_at(path).st_mode);
+    if ((!S_ISREG(file.st_mode) && !is_removed) || !covers(path) || is_mere_copy) continue;
     files.push_back({names_.name_of(path), entry->path(), static_cast<std::uint64_t>(file.st_size),
-                     caches_.contain(path)});
+                     caches.contain(path), is_new(path)});
   }
 }
 

@@ -83,11 +83,35 @@ class View {
   // Each directory comes before its entries, and the order is the same in every run.
   std::vector<Change> changes() const;
 
+  // The next three compare the view with the machine's files, and ignore caches. The first is
+  // cheap, and the other two return nothing while it is false. Their paths are those of the
+  // machine, and may have links. They return the path of the file that differs.
+  bool may_have_changes() const;
+  std::optional<std::string> changed_file(const std::string& path) const;
+  std::optional<std::string> changed_entry(const std::string& directory) const;
+
+  // As in Tracer.
+  void save_caches() const;
+
  private:
+  // The opposite of path_on_machine(). It is empty if the host does not have a copy of the path.
+  std::string path_in_view(const std::string& path) const;
+  bool is_in_volume(const std::string& path) const;
+  bool is_new(const std::string& path) const;
+  bool has_changed(const std::string& path_on_machine) const;
+  void save_caches_below(const std::string& directory, CacheFinder& caches) const;
+  bool may_save_cache(const std::string& path) const;
+  void save_tree(const std::string& path, bool is_whole) const;
+  // It knows the caches that the host has created too.
+  CacheFinder current_caches() const;
   void add_changes(const std::string& directory, std::vector<Change>& changes) const;
   void add_written_files(const std::string& top, std::vector<WrittenFile>& files) const;
   std::string upper_path(const std::string& path) const;
 
+  std::string project_;  // or the working directory of the image
+  std::vector<std::string> volumes_;
+  FileTime created_{};                // on the clock that dates files
+  std::uint64_t first_free_inodes_{};  // of the upper layers
   std::optional<Image> image_;
   std::vector<ViewPlan::Layer> layers_;
   ViewNames names_;

@@ -57,6 +57,11 @@ std::optional<Next> on_link_in_view(Machine& machine, Thread& thread) {
   return finish(thread, -EXDEV);
 }
 
+// A handle leads past the overlays to the real file. A container lacks that capability too.
+std::optional<Next> on_open_by_handle(Machine& machine, Thread& thread) {
+  return machine.view == nullptr ? std::nullopt : std::optional(finish(thread, -EPERM));
+}
+
 // Whether the machine, or a container, would have both private paths on one mount.
 bool is_on_one_mount(const View& view, const std::string& first, const std::string& second) {
   return view.covers(second) && view.mount_of(first) == view.mount_of(second);
@@ -87,7 +92,9 @@ bool take_own_records(const View& view, const Tracee& tracee, std::string_view r
 }  // namespace
 
 std::vector<HostRule> view_rules() {
-  return {{SYS_link, on_link_in_view}, {SYS_linkat, on_link_in_view}};
+  return {{SYS_link, on_link_in_view},
+          {SYS_linkat, on_link_in_view},
+          {SYS_open_by_handle_at, on_open_by_handle}};
 }
 
 bool may_fail_in_view(const Machine& machine, const Thread& thread) {
@@ -126,7 +133,7 @@ void note_error_of_view(Machine& machine, const Thread& thread, long result) {
   machine.note(Incident::Kind::remark, "could not use " + name_of_call(thread.tracee.number()) +
                                            " on " + view.names().name_of(path) +
                                            " among its private files, because " + why +
-                                           ". If the service needs that, " + remedy);
+                                           ". If the program needs that, " + remedy);
 }
 
 // It reads to the end, so that the number of the program's calls does not depend on the machine.

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <string>
 
+#include "bruit/workbench/basics/text_shapes.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/hunt/aims/strike.h"
 #include "bruit/workbench/hunt/draw_faults.h"
@@ -108,7 +109,8 @@ bool are_neighbours(const Site& site, const Site& other) {
 }
 
 // Findings of release 0.7 have fewer groups. Their names are the beginnings of today's, which add
-// the deletion before a sync or the request of a reply.
+// the deletion before a sync or the request of a reply. A finding may also spell out a word that
+// this test has hidden.
 std::vector<StrikeMoment> find_moments(const Pilot& pilot, const Site& site) {
   std::vector<StrikePlace> places{site.place};
   if (is_at_packet(site.place))
@@ -117,11 +119,12 @@ std::vector<StrikeMoment> find_moments(const Pilot& pilot, const Site& site) {
   for (const StrikePlace place : places) {
     const auto exact = pilot.moments.find({place, site.service, site.group});
     if (exact != pilot.moments.end()) return exact->second;
+    const std::string wanted = with_hidden_words(site.group);
     for (const auto& [other, moments] : pilot.moments) {
-      if (other.place == place && other.service == site.service &&
-          other.group.starts_with(site.group + " ")) {
-        found.insert(found.end(), moments.begin(), moments.end());
-      }
+      if (other.place != place || other.service != site.service) continue;
+      const std::string group = with_hidden_words(other.group);
+      if (group == wanted) return moments;
+      if (group.starts_with(wanted + " ")) found.insert(found.end(), moments.begin(), moments.end());
     }
     if (!found.empty()) break;
   }

@@ -10,6 +10,7 @@
 #include "bruit/core/fnv.h"
 #include "bruit/core/mix.h"
 #include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/basics/text_shapes.h"
 #include "bruit/workbench/history/store.h"
 
 namespace bruit::workbench {
@@ -43,8 +44,12 @@ TrafficLog::TrafficLog(const TestOptions& options, const std::filesystem::path& 
 
 void TrafficLog::on_packet(const WirePacket& packet, Time now) {
   add_to_hash(packet, now);
-  write_line(packet, now);
-  if (packet.from != packet.to) add_record(packet, now);
+  PacketRecord record = record_of(packet, now);
+  write_line(packet, record);
+  if (packet.from != packet.to) {
+    has_omitted_packets_ = packets_.size() == recorded_packets_max;
+    if (!has_omitted_packets_) packets_.push_back(std::move(record));
+  }
   if (!packet.is_lost) {
     ++totals_.packets;
     totals_.bytes += packet.bytes.size();
@@ -61,12 +66,11 @@ void TrafficLog::on_packet(const WirePacket& packet, Time now) {
   }
 }
 
-void TrafficLog::add_record(const WirePacket& packet, Time now) {
-  has_omitted_packets_ = packets_.size() == recorded_packets_max;
-  if (has_omitted_packets_) return;
-  packets_.push_back({.at = now.time_since_epoch(),
+PacketRecord TrafficLog::record_of(const WirePacket& packet, Time now) {
+  PacketRecord record{.at = now.time_since_epoch(),
                       .from = packet.from,
                       .to = packet.to,
+                      .size = static_cast<std::uint32_t>(packet.bytes.size()),
                       .is_reply = packet.is_from_server,
                       .kind = static_cast<PacketRecord::Kind>(packet.kind),
                       .sent = packet.sent,
@@ -74,8 +78,10 @@ void TrafficLog::add_record(const WirePacket& packet, Time now) {
                       .offset = packet.offset,
                       .is_lost = packet.is_lost,
                       .order = packet.order,
-                      .label = labels_.label_of(packet)});
-  packets_.back().describe_payload(packet.bytes, packet.bytes.size());
+                      .label = labels_.label_of(packet)};
+  if (options_.keeps_payloads) record.describe_payload(packet.bytes, packet.bytes.size());
+  record.words = labels_.words_of(packet, record.label);
+  return record;
 }
 
 std::vector<PacketRecord> TrafficLog::packets(Time load_began) const {
@@ -97,16 +103,20 @@ void TrafficLog::add_to_hash(const WirePacket& packet, Time now) {
   }
 }
 
-// A check of repeatability needs all bytes, to show where two packets differ.
-void TrafficLog::write_line(const WirePacket& packet, Time now) {
-  constexpr std::size_t bytes_shown = 100;
+// A check of repeatability finds the first packet that differs by these lines.
+void TrafficLog::write_line(const WirePacket& packet, const PacketRecord& record) {
   constexpr std::array kinds{"connect", "accept", "data", "close", "reset", "datagram", "refusal"};
   std::string line = fmt::format(
-      "{:.6f} {}:{} > {}:{} {}{}", seconds_of(now.time_since_epoch()), options_.nodes[packet.from],
+      "{:.6f} {}:{} > {}:{} {}{}", seconds_of(record.at), options_.nodes[packet.from],
       packet.source.port, options_.nodes[packet.to], packet.destination.port,
       packet.is_lost ? "lost " : "", kinds.at(static_cast<std::size_t>(packet.kind)));
   if (!packet.bytes.empty()) line += fmt::format(" {} ", packet.bytes.size());
-  append_escaped(line, options_.check_repeat ? packet.bytes : packet.bytes.substr(0, bytes_shown));
+  if (options_.keeps_payloads) {
+    append_escaped(line, packet.bytes);
+  } else if (!packet.bytes.empty()) {
+    line += record.name();
+    if (options_.check_repeat) line += " " + hidden_word(std::to_string(core::fnv1a(packet.bytes)));
+  }
   file_.write_line(line);
 }
 

@@ -1,6 +1,7 @@
 // TrafficLog: what went through the sockets of one test. It writes two files of the run:
 //
-//   packets.log       one line for each packet, with the time since the nodes started
+//   packets.log       one line for each packet, with the time since the nodes started, and its
+//                     name or, with TestOptions::keeps_payloads, its bytes
 //   connections.json  each connection and the traffic of each route, for the report
 #pragma once
 
@@ -66,8 +67,8 @@ class TrafficLog {
     std::uint64_t bytes = 0;
   };
 
-  void add_record(const sandbox::WirePacket& packet, Time now);
-  void write_line(const sandbox::WirePacket& packet, Time now);
+  PacketRecord record_of(const sandbox::WirePacket& packet, Time now);
+  void write_line(const sandbox::WirePacket& packet, const PacketRecord& record);
   void add_to_hash(const sandbox::WirePacket& packet, Time now);
   void on_segment(const sandbox::WirePacket& packet, Time now);
   void count(Route& route, const sandbox::WirePacket& packet, bool is_reply, Time now);

@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "bruit/workbench/nodes/segments/packet_labels.h"
+#include "bruit/workbench/nodes/segments/label_text.h"
 
 namespace bruit::workbench {
 
@@ -26,7 +26,7 @@ void LoadRequests::take_requests(Connection& connection, const sandbox::WirePack
     }
     awaited.index = requests_.size();
     open_[requests_.size()] = {requests_.size(), packet.destination, std::move(request->bytes)};
-    requests_.push_back({.label = as_label(request->method + " " + request->target),
+    requests_.push_back({.label = label_of_http_request(request->method, request->target),
                          .connection = packet.connection,
                          .order = packet.order,
                          .sent = packet.sent});

@@ -7,6 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/workbench/basics/text_shapes.h"
+#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/workbench/nodes/segments/label_text.h"
+
 namespace bruit::workbench {
 namespace {
 
@@ -66,7 +70,9 @@ std::string label_of_http(LabelledConnection& /*connection*/, std::string_view b
   const bool is_request = last != std::string_view::npos &&
                           line.substr(last + 1).starts_with(version) && line.front() >= 'A' &&
                           line.front() <= 'Z';
-  return is_request ? as_label(line.substr(0, last)) : "";
+  std::string_view target = line.substr(0, last);
+  const std::string_view method = take_until(target, " ");
+  return is_request ? label_of_http_request(method, target) : "";
 }
 
 // RESP: a line with a type and a count.
@@ -94,14 +100,20 @@ std::vector<std::string_view> take_resp_strings(std::string_view& bytes, std::si
 std::string label_of_redis_reply(std::string_view bytes) {
   if (bytes.starts_with("$-1\r") || bytes.starts_with("*-1\r") || bytes.starts_with("_\r"))
     return "nil";
-  if (bytes.find_first_of("+-:") == 0) return as_label(take_until(bytes, "\r\n").substr(1));
-  const std::optional<std::size_t> count = take_resp_count(bytes, "*>");
-  std::string label;
-  for (const std::string_view each :
-       take_resp_strings(bytes, std::min<std::size_t>(count.value_or(1), 2))) {
-    label.append(as_label(each)).append(" ");
+  if (bytes.find_first_of("+-:") == 0) {
+    // The rest of an error may quote the command. The bytes may also be the middle of a value.
+    const std::string_view word = bytes.substr(1, bytes.find_first_of(" \r") - 1);
+    const char* const letters = bytes.front() == ':' ? "-0123456789" : "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    return word.find_first_not_of(letters) == std::string_view::npos ? as_label(word) : "";
   }
-  return count && label.empty() ? "a list of " + std::to_string(*count) : as_label(label);
+  const std::optional<std::size_t> count = take_resp_count(bytes, "*>");
+  const std::vector<std::string_view> strings =
+      take_resp_strings(bytes, std::min<std::size_t>(count.value_or(1), 2));
+  if (!count) return strings.empty() ? "" : "a value";
+  const bool is_push = strings.size() == 2 && (strings.front() == "message" ||
+                                               strings.front() == "pmessage" || strings.front() == "subscribe");
+  return is_push ? as_label(std::string(strings.front()) + " " + label_of_name(strings.back()))
+                 : "a list of " + std::to_string(*count);
 }
 
 // A script and its hash say less than its first key.
@@ -117,38 +129,42 @@ std::string label_of_redis(LabelledConnection& /*connection*/, std::string_view 
     for (char& letter : command)
       letter = letter >= 'a' && letter <= 'z' ? static_cast<char>(letter - 'a' + 'A') : letter;
     const std::size_t key = command.starts_with("EVAL") ? 3 : 1;
-    // A finding is passed around, so it shows no password.
-    if (key < words.size() && command != "AUTH") command.append(" ").append(as_label(words[key]));
+    const bool has_key = command != "AUTH" && command != "ECHO" && command != "PING" &&
+                         (key == 1 || (words.size() > 2 && words[2] != "0"));
+    if (has_key && key < words.size()) command.append(" ").append(label_of_name(words[key]));
     add_to_label(label, command);
   }
   return as_label(label);
 }
 
-// An ErrorResponse or a NoticeResponse has fields, each with a letter before it.
-std::string postgresql_report_in(std::string_view body) {
+// An ErrorResponse or a NoticeResponse has fields, each with a letter before it. The application
+// itself has written the message of a notice, and of an error of the class P0.
+std::string postgresql_report_in(std::string_view body, bool is_notice) {
   std::string severity;
   for (std::string_view field; !(field = take_c_string(body)).empty();) {
-    if (field.front() == 'S') severity = field.substr(1);
-    if (field.front() == 'M') return severity + ": " + as_label(field.substr(1));
+    if (field.front() == 'S') severity = as_label(field.substr(1));
+    if (field.starts_with("CP0")) break;
+    if (field.front() == 'M' && !is_notice) return severity + ": " + label_of_error(field.substr(1));
   }
   return severity;
 }
 
 // Describe, Execute and Sync continue the latest statement, and some clients send each by itself.
 std::string postgresql_request(LabelledConnection& connection, char type, std::string_view body) {
-  if (type == 'Q') return connection.latest = as_label(take_c_string(body));
+  const auto label_of = [](auto sql) { return label_of_statement(sql, SqlDialect::postgresql); };
+  if (type == 'Q') return connection.latest = label_of(take_c_string(body));
   if (type == 'p') return "authentication";
   if (type == 'X') return "terminate";
   if (type != 'P' && type != 'B') return connection.latest;
   const std::string_view first = take_c_string(body);
   const std::string_view second = take_c_string(body);
-  if (type == 'P') remember_statement(connection, first, as_label(second));
+  if (type == 'P') remember_statement(connection, first, label_of(second));
   return connection.latest = prepared_statement(connection, type == 'P' ? first : second);
 }
 
 std::string postgresql_reply(char type, std::string_view body) {
   if (type == 'C') return as_label(take_c_string(body));
-  if (type == 'E' || type == 'N') return postgresql_report_in(body);
+  if (type == 'E' || type == 'N') return postgresql_report_in(body, type == 'N');
   if (type == 'R') return "authentication";
   take_bytes(body, 4);  // the process that has sent a notification
   return type == 'A' ? "NOTIFY " + as_label(take_c_string(body)) : "";
@@ -185,8 +201,8 @@ std::string mysql_reply(LabelledConnection& connection, std::size_t type, std::s
   constexpr std::size_t code_and_state_size = 8;
   const std::string statement = std::exchange(connection.latest, {});
   if (type == error) {
-    take_bytes(body, code_and_state_size);
-    return as_label("ERROR: " + as_label(body));
+    const bool is_signalled = take_bytes(body, code_and_state_size).ends_with("45000");
+    return is_signalled ? "ERROR" : as_label("ERROR: " + label_of_error(body));
   }
   if (type != ok) return type == greeting && is_first ? "greeting" : "result";
   if (!statement.empty()) remember_statement(connection, body.substr(0, mysql_id_size), statement);
@@ -206,8 +222,8 @@ std::string label_of_mysql(LabelledConnection& connection, std::string_view byte
   if (type == execute) return prepared_statement(connection, body.substr(0, mysql_id_size));
   if (type != query && type != prepare) return type == ping ? "ping" : type == quit ? "quit" : "";
   if (body.starts_with(std::string_view("\0\1", 2))) body.remove_prefix(2);  // no query attributes
-  if (type == query) return as_label(body);
-  connection.latest = as_label(body);
+  if (type == query) return label_of_statement(body, SqlDialect::mysql);
+  connection.latest = label_of_statement(body, SqlDialect::mysql);
   return as_label("PREPARE " + connection.latest);
 }
 
@@ -228,19 +244,49 @@ decltype(LabelledConnection::label) protocol_of(std::string_view first, bool is_
   return label_of_http(none, first, /*is_reply=*/false).empty() ? nullptr : label_of_http;
 }
 
+// A password or a token is longer, or has digits, signs or both cases.
+bool begins_with_command(std::string_view bytes, std::string_view word) {
+  constexpr std::size_t command_size_max = 10;
+  const std::size_t at = bytes.find(word);
+  const std::string_view before = bytes.substr(0, at);
+  const std::string_view after = bytes.substr(at + word.size(), 1);
+  const auto is_sign = [](char letter) { return letter == '-' || letter == '_' || letter == '.'; };
+  const std::string_view rest = word.substr(1);
+  const auto is_small = [](char letter) { return letter >= 'a'; };
+  return word.size() <= command_size_max && std::ranges::none_of(after, is_sign) &&
+         !before.ends_with('_') && !before.ends_with('=') && (at <= 1 || !before.ends_with('-')) &&
+         (std::ranges::all_of(rest, is_small) || std::ranges::none_of(word, is_small));
+}
+
 }  // namespace
 
-std::string as_label(std::string_view text) {
-  constexpr std::size_t examined_max = 1000;
-  std::string label;
-  for (const char letter : text.substr(0, examined_max)) {
-    const bool is_blank = static_cast<unsigned char>(letter) <= ' ';
-    if (letter == '"' || letter == '`') continue;  // A label is shown in quotes.
-    if (is_blank && (label.empty() || label.ends_with(' '))) continue;
-    label += is_blank ? ' ' : static_cast<unsigned char>(letter) > '~' ? '?' : letter;
+// Only a packet that answers the other side is sure to begin with the start of a message.
+std::string PacketLabels::words_of(const sandbox::WirePacket& packet, const std::string& label) {
+  constexpr std::size_t commands_max = 1000;
+  using Kind = sandbox::WirePacket::Kind;
+  if (packet.kind == Kind::reset || packet.kind == Kind::close) is_server_last_.erase(packet.connection);
+  if (packet.bytes.empty()) return {};
+  const std::string words = first_words_of(packet.bytes);
+  std::string_view second = words;
+  const std::string first(take_until(second, " "));
+  std::string readable = label.empty() ? "" : ascii_lower(label) + " http";
+  if (label.empty() && !connections_.contains(packet.connection)) {
+    const auto [last, is_new] = is_server_last_.try_emplace(packet.connection);
+    const bool has_turned = std::exchange(last->second, packet.is_from_server) != packet.is_from_server;
+    const bool begins_message = packet.kind == Kind::datagram || packet.offset == 0 || (!is_new && has_turned);
+    if (begins_message && !first.empty() && commands_.size() < commands_max &&
+        begins_with_command(packet.bytes, first)) {
+      commands_.insert(first);
+    }
+    if (commands_.contains(first)) readable = ascii_lower(first);
   }
-  while (label.ends_with(' ') || label.ends_with(';')) label.pop_back();
-  return label.size() > label_size_max ? label.substr(0, label_size_max - 3) + "..." : label;
+  std::string result;
+  for (const std::string_view word : {std::string_view(first), second}) {
+    if (word.empty()) break;
+    const bool is_readable = readable.find(ascii_lower(word)) != std::string::npos;
+    result.append(result.empty() ? "" : " ").append(is_readable ? word : hidden_word(word));
+  }
+  return result;
 }
 
 std::string PacketLabels::label_of(const sandbox::WirePacket& packet) {

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -12,14 +13,14 @@
 
 namespace bruit::workbench {
 
-// One short line that is fit to be shown.
-std::string as_label(std::string_view text);
-
 class PacketLabels {
  public:
   // Call this for the packets in the order of their arrival. The label is empty for a segment that
   // begins in the middle of a message, and for any other protocol.
   std::string label_of(const sandbox::WirePacket& packet);
+  // Call this next, with that label. Returns PacketRecord::words. A word stays readable if the
+  // label has it, or if it seems to be a command of another protocol.
+  std::string words_of(const sandbox::WirePacket& packet, const std::string& label);
 
   struct Connection {
     std::string (*label)(Connection&, std::string_view bytes, bool is_reply) = nullptr;
@@ -30,6 +31,8 @@ class PacketLabels {
 
  private:
   std::map<std::uint64_t, Connection> connections_;  // of the known protocols
+  std::map<std::uint64_t, bool> is_server_last_;     // of the other connections
+  std::set<std::string> commands_;  // the short words with which their requests and replies begin
 };
 
 }  // namespace bruit::workbench

@@ -40,9 +40,9 @@ class Conversations {
       case PacketKind::data:
         if (!packet.is_lost) set_state(packet, packet.is_reply ? State::open : State::asked);
         if (!packet.label.empty()) return PacketMessage{packet.label_words(), packet.label};
-        return PacketMessage{packet.words.empty() ? "data" : packet.words, packet.shown};
+        return PacketMessage{packet.name().empty() ? "data" : packet.name(), packet.content()};
       case PacketKind::datagram:
-        return PacketMessage{packet.words.empty() ? "datagram" : packet.words, packet.shown};
+        return PacketMessage{packet.name().empty() ? "datagram" : packet.name(), packet.content()};
       case PacketKind::refusal:
         return PacketMessage{"refused", "the port is closed"};
       case PacketKind::connect:

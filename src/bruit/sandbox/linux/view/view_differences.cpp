@@ -1,0 +1,90 @@
+// The part of View that tells where the host would find another file than the machine has.
+//
+// It begins at the upper layer, so that what other programs do to the machine's files meanwhile is
+// never taken for the host's change.
+#include <algorithm>
+#include <filesystem>
+
+#include "bruit/sandbox/linux/view/layer_files.h"
+#include "bruit/sandbox/linux/view/view.h"
+
+namespace bruit::sandbox {
+namespace {
+
+// An overlay copies a file as soon as it is opened for writing, as SQLite opens every database.
+bool is_unchanged_copy(const struct stat& own, const struct stat& real) {
+  return own.st_mode == real.st_mode && own.st_size == real.st_size &&
+         modification_of(own) == modification_of(real);
+}
+
+std::string without_links(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::weakly_canonical(path, ignored);
+}
+
+}  // namespace
+
+std::string View::path_in_view(const std::string& path) const {
+  if (!image_) return covers(path) || is_in_volume(path) ? path : std::string();
+  for (const Image::Mount& mount : image_->mounts) {
+    if (mount.kind != Image::Mount::Kind::copy || !lies_in(path, mount.source)) continue;
+    std::string own = mount.target + path.substr(mount.source.size());
+    if (covers(own) && mount_of(own) == &mount) return own;
+  }
+  return {};
+}
+
+bool View::has_changed(const std::string& path_on_machine) const {
+  const std::string path = path_in_view(path_on_machine);
+  if (path.empty()) return false;
+  if (is_in_volume(path)) return S_ISREG(status_at(place_of(path).path).st_mode);
+  std::string nearest = path;  // that the upper layer has
+  struct stat upper {};
+  while (::lstat(upper_path(nearest).c_str(), &upper) != 0) {
+    nearest.erase(nearest.rfind('/'));
+    if (nearest.empty()) return false;
+  }
+  if (S_ISDIR(upper.st_mode) ? !hides_lower_directory(upper_path(nearest))
+                             : is_unchanged_copy(upper, status_at(this->path_on_machine(nearest)))) {
+    return false;
+  }
+  if (S_ISLNK(upper.st_mode)) return true;
+  const auto is_file = [](const struct stat& file) {
+    return file.st_ino != 0 && !S_ISDIR(file.st_mode) && !S_ISSOCK(file.st_mode);
+  };
+  return is_file(status_at(place_of(path).path)) || is_file(status_at(path_on_machine));
+}
+
+std::optional<std::string> View::changed_file(const std::string& path) const {
+  const auto is_changed_data = [this](const std::string& each) {
+    return has_changed(each) && !caches_.contain(each) &&
+           !current_caches().contain(path_in_view(each));
+  };
+  if (is_changed_data(path)) return path;
+  const std::string target = without_links(path);
+  return target != path && is_changed_data(target) ? std::optional(target) : std::nullopt;
+}
+
+// A directory that the host has added or removed counts by the files in it.
+std::optional<std::string> View::changed_entry(const std::string& directory) const {
+  const std::string real = without_links(directory);
+  const std::string own = path_in_view(real);
+  if (own.empty() || current_caches().contain(own)) return std::nullopt;
+  const DiskPlace place = place_of(own);
+  const struct stat upper = status_at(upper_path(own));
+  const bool is_merged = S_ISDIR(upper.st_mode) && !hides_lower_directory(upper_path(own));
+  std::vector<std::filesystem::path> entries = entries_of(is_merged ? upper_path(own) : place.path);
+  if (!is_merged) std::ranges::copy(entries_of(real), std::back_inserter(entries));
+  std::set<std::string> names;
+  for (const std::filesystem::path& entry : entries) names.insert(entry.filename());
+  for (const std::string& name : names) {
+    const std::string path = real + "/" + name;
+    if (auto changed = changed_file(path)) return changed;
+    const bool is_directory = S_ISDIR(status_at(place.path + "/" + name).st_mode);
+    if (is_directory == S_ISDIR(status_at(path).st_mode)) continue;
+    if (auto changed = changed_entry(path)) return changed;
+  }
+  return std::nullopt;
+}
+
+}  // namespace bruit::sandbox
