@@ -149,7 +149,6 @@ class JournalWeek {
 
     core::StrategyOptions options{.journal = entries, .incarnation = random_() | 1};
     options.journal_state = &state;
-    options.rounds.equal_values_are_one = false;
     options.rounds.retention = {.age_max = minutes(30), .horizon = minutes(120)};
     member.strategy = core::make_strategy(options, members, now_);
     member.codec.emplace(members, names);

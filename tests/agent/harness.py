@@ -138,7 +138,8 @@ class Reader:
 
 
 class Agent:
-    def __init__(self, test, name, flags, environment):
+    def __init__(self, test, name, flags, environment, awaits_peers=False):
+        self.awaits_peers = awaits_peers
         self.test, self.name, self.flags, self.environment = test, name, flags, environment
         self.reader = Reader(self)
         self.socket = test.directory / f"{name}.sock"
@@ -147,9 +148,14 @@ class Agent:
         self.listen = f"127.0.0.1:{self.port}"
         self.start()
 
+    def implied_flags(self):
+        """Unless a test asks for it, the first agent of a cluster does not wait 5 s to be dialled."""
+        storage = [] if "--data-dir" in self.flags else ["--in-memory"]
+        return storage if self.awaits_peers or "--join" in self.flags else [*storage, "--map-accept-incomplete"]
+
     def start(self):
         self.process = self.test.spawn(AGENT, "run", "--name", self.name, "--listen", self.listen, "--key-file", "key",
-                                       "--socket", self.socket, *self.flags, log=self.log,
+                                       "--socket", self.socket, *self.flags, *self.implied_flags(), log=self.log,
                                        env={**os.environ, **self.environment})
         wait_for(self.answers, f"agent {self.name}")
 
@@ -256,8 +262,8 @@ class AgentTest(unittest.TestCase):
         holder.bind(("127.0.0.1", 0))
         return holder.getsockname()[1]
 
-    def agent(self, name="a", *flags, durable=True, environment=None):
-        return Agent(self, name, [*flags, *(["--data-dir", name] if durable else [])], environment or {})
+    def agent(self, name="a", *flags, durable=True, environment=None, awaits_peers=False):
+        return Agent(self, name, [*flags, *(["--data-dir", name] if durable else [])], environment or {}, awaits_peers)
 
     def redis_server(self, *flags):
         """Starts a real redis-server, and returns the path of its socket."""

@@ -113,7 +113,7 @@ TEST(Strategies, values_take_one_latency_a_hop) {
 TEST(Strategies, publishing_twice_is_a_duplicate_wherever_the_value_came_from) {
   for (const StrategyKind kind : all_strategies) {
     SCOPED_TRACE(to_string(kind));
-    Cluster cluster({.kind = kind}, 4);
+    Cluster cluster({.kind = kind, .rounds = {.budget = {}, .equal_values_are_one = true}}, 4);
     EXPECT_EQ(cluster.publish(0, "a"), PublishResult::accepted);
     EXPECT_EQ(cluster.publish(0, "a"), PublishResult::duplicate);
     cluster.run_for(10s);

@@ -282,6 +282,7 @@ Application broadcast_application(const core::StrategyOptions& options, StorageO
                 std::optional<std::span<const core::Entry>> journal,
                 const core::JournalState* state) {
         core::StrategyOptions with_journal = options;
+        with_journal.rounds.equal_values_are_one = true;  // The challenges broadcast a set.
         with_journal.journal = journal;
         with_journal.journal_state = state;
         return core::make_strategy(with_journal, members, start);

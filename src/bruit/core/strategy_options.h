@@ -55,11 +55,11 @@ struct RoundsOptions {
   // Most values that a node holds before publish() refuses, at least 1. What a peer lacks is in the
   // log anyway, so there is no queue that one which is away could fill.
   std::size_t log_limit = std::numeric_limits<std::size_t>::max();
-  // Whether values with the same bytes are one, as in a set: then publishing one again is a
-  // duplicate. (Not while the first is being written to a journal: then both are in the log, and
-  // one is delivered.) Otherwise each publish() counts, and what is delivered differs by its origin
-  // and sequence number. Only retained values are compared.
-  bool equal_values_are_one = true;
+  // By default each publish() counts, and deliveries differ by their origin and sequence number.
+  // With this option the values are a set: publishing one that equals a retained value is a
+  // duplicate. If the first is still being written to a journal, both enter the log, and one is
+  // delivered.
+  bool equal_values_are_one = false;
   // When the log drops entries. By default it keeps everything.
   Retention retention{};
   // publish() refuses a value that would raise Strategy::unreplicated_bytes() above this limit or

@@ -48,7 +48,7 @@ std::uint64_t CommitCount::load(std::uint64_t salt) const {
 
 void CommitCount::store(std::uint64_t salt, std::uint64_t count) {
   if (descriptor_ == -1) {
-    descriptor_ = ::open(file_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644);
+    descriptor_ = ::open(file_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
   }
   const std::string bytes = encode_count(salt, count);
   [[maybe_unused]] const auto written = ::pwrite(descriptor_, bytes.data(), bytes.size(), 0);

@@ -6,21 +6,11 @@
 #include <utility>
 
 #include "bruit/core/check.h"
-#include "bruit/journal/journal_folder.h"
+#include "bruit/journal/private_files.h"
 #include "bruit/journal/wall_time.h"
 
 namespace bruit::journal {
 namespace {
-
-// A new directory is closed to other users. The mode of an existing one is its owner's choice.
-void make_private_folder(const std::filesystem::path& path) {
-  std::error_code ignored;  // some file systems have no modes
-  const bool existed = std::filesystem::exists(path, ignored);
-  make_folder(path);
-  if (existed) return;
-  std::filesystem::permissions(path, std::filesystem::perms::others_all,
-                               std::filesystem::perm_options::remove, ignored);
-}
 
 std::uint64_t random_id() {
   std::random_device device;
@@ -124,7 +114,7 @@ std::uint64_t next_run(const FeedOrder& order, const FileOptions& options) {
 
 DataDirectory::DataDirectory(Options options, core::Time now)
     : cluster_(std::move(options.cluster)) {
-  make_private_folder(options.path);
+  make_private_journal(options.path / file_name);
   JournalFile file = JournalFile::of_cluster(
       options.path / file_name, cluster_,
       options.new_member != 0 ? options.new_member : random_id(), options.file);

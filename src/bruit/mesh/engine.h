@@ -86,6 +86,7 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   void on_resolved(const std::string& name, const std::vector<std::string>& addresses) override;
   void on_reached(const std::string& address, core::NodeId peer, std::uint64_t run) override;
   void on_reconnected(core::NodeId peer) override;
+  void on_disconnected(core::NodeId peer) override;
   void on_receiving(core::NodeId peer) override;
   void on_new_address() override;
   void on_lost_address() override;

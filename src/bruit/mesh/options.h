@@ -25,6 +25,14 @@ class Error : public std::runtime_error {
 
 enum class LogLevel { info, warning, error };
 
+// The readers to which Options::restart_window applies.
+enum class WindowScope : std::uint8_t {
+  all_readers,
+  // Only a member that has restored its state has the window, and only for reads with
+  // ReadOptions::is_peek and watches with RecentChanges::only.
+  peeks_after_restart,
+};
+
 inline constexpr std::size_t name_size_max = 128;   // bytes of a member's or a cluster's name
 inline constexpr std::size_t topic_size_max = 255;  // bytes; a topic may hold any byte
 inline constexpr std::size_t value_size_limit = 1 << 20;
@@ -37,13 +45,14 @@ struct Options {
   // Port 0 selects a free port; see Mesh::address().
   std::string listen = "0.0.0.0:7400";
   // Addresses of members to join through. They are resolved again and retried for as long as the
-  // member runs, and may include the member itself. A name may resolve to several members.
+  // member runs, and may include the member itself. A name may resolve to several members. A new
+  // member without seeds reads no keys for 5 s, in which a cluster that knew its address dials it.
   std::vector<std::string> seeds{};
   // Required. Holds one key from generate_key() per line. The first key is used to dial, and all
   // are accepted.
   std::filesystem::path key_file{};
-  // Holds the member's id, its journal and its roster, and is created if necessary, without
-  // access for other users. Empty: the member runs in memory and has a new id at each start.
+  // Holds the member's id, its journal and its roster, and is created if necessary. Other users
+  // cannot read those files. Empty: the member runs in memory and has a new id at each start.
   std::filesystem::path data_dir{};
   // The address that other members dial; port 0 stands for the listening port. Empty: `listen`, or
   // if that is a wildcard, the local address of the first connection with a peer, and that of
@@ -97,7 +106,8 @@ struct Options {
   // value and 200 more bytes. Deletes and the writes of other members are always accepted, and no
   // live key is evicted. With the expired keys, all can take twice as much. At least 64 KiB.
   std::size_t key_bytes_max = 256 << 20;
-  // Reads keys without waiting for the whole state, as after a cold start with a dead seed.
+  // Reads keys without waiting for the whole state, as after a cold start with a dead seed, or as
+  // the first member of a new cluster.
   bool accept_incomplete_keys = false;
   // A value of another member waits at most this long for the keys that its publisher wrote before
   // it. With zero, no value waits here, and no value of this member waits anywhere. Up to 1 hour.
@@ -116,6 +126,7 @@ struct Options {
   // is reachable and working. The hub sends every value to every member, so set this on a host
   // with a slow uplink.
   bool avoid_hub = false;
+  WindowScope restart_window_scope = WindowScope::all_readers;
 };
 
 // Throws the Error that the constructor of Mesh would for a number, name or address that is

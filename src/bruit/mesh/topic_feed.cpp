@@ -50,6 +50,10 @@ void TopicFeed::update(std::uint64_t readable_end) {
   readable_end_ = readable_end;
 }
 
+TopicFeed::Name TopicFeed::name_of(const Topics::value_type& topic) {
+  return {topic.second.space, split_value(topic.first).topic};
+}
+
 void TopicFeed::index_new_items() {
   Topics::value_type* topic = nullptr;
   for (std::uint64_t at = first_ + topic_of_.size(); at < feed_.end(); ++at) {
@@ -62,7 +66,10 @@ void TopicFeed::index_new_items() {
     const StoredValue value = split_value(entry->value.bytes());
     if (topic == nullptr || topic->first != value.label) {
       auto known = topics_.find(value.label);
-      if (known == topics_.end()) known = topics_.emplace(value.label, Topic{value.space}).first;
+      if (known == topics_.end()) {
+        known = topics_.emplace(value.label, Topic{value.space}).first;
+        if (names_) names_->insert(name_of(*known));
+      }
       topic = &*known;
     }
     topic->second.positions.push(at);
@@ -80,7 +87,9 @@ void TopicFeed::forget_dropped_items() {
     }
     --space_lengths_[topic->second.space];
     drops_.add(topic->first, topic->second.positions.pop());
-    if (topic->second.positions.empty()) topics_.erase(topics_.find(topic->first));
+    if (!topic->second.positions.empty()) continue;
+    if (names_) names_->erase(name_of(*topic));
+    topics_.erase(topics_.find(topic->first));
   }
 }
 
@@ -94,8 +103,22 @@ std::size_t TopicFeed::length(Space space, std::string_view topic) const {
     if (space != all_spaces) return space_lengths_[space];
     return topic_of_.size() - gaps_.size() - space_lengths_[all_spaces];  // without the fences
   }
+  if (space_lengths_[space] == 0) return 0;
   const auto found = topics_.find(label_of(space, topic));
   return found == topics_.end() ? 0 : found->second.positions.size();
+}
+
+bool TopicFeed::list_topics(std::string_view prefix, Space space,
+                            const std::function<bool(std::string_view)>& visit) const {
+  if (!names_) {
+    names_.emplace();
+    for (const Topics::value_type& topic : topics_) names_->insert(name_of(topic));
+  }
+  for (auto name = names_->lower_bound({space, prefix});
+       name != names_->end() && name->first == space && name->second.starts_with(prefix); ++name) {
+    if (!visit(name->second)) return false;
+  }
+  return true;
 }
 
 // --- Finding a reader's items ---
@@ -109,6 +132,7 @@ std::uint64_t TopicFeed::position_of_now() const {
 
 TopicFeed::Place TopicFeed::open(std::string_view topic, const ReadOptions& options) const {
   Place place{feed_.open_from_now(), options.space};
+  place.ignores_window = is_window_for_peeks_ && !options.is_peek;
   if (topic != all_topics) {
     place.label = label_of(options.space, topic);
     drops_.latest(place.label);  // from now on the record of the topic is exact
@@ -120,7 +144,7 @@ TopicFeed::Place TopicFeed::open(std::string_view topic, const ReadOptions& opti
   }
   const Cursor cursor = options.after;
   if (cursor == Cursor::now()) {
-    place.position = position_of_now();
+    if (!place.ignores_window) place.position = position_of_now();
     return place;
   }
   core::Feed::Reader& reader = place;
@@ -148,7 +172,9 @@ bool TopicFeed::selects(const Place& place, std::uint64_t position) const {
 }
 
 bool TopicFeed::hides(const Place& place, std::uint64_t position) const {
-  return place.skips_history && feed_.at(position).is_history;
+  if (!place.skips_history) return false;
+  const core::Feed::Item& item = feed_.at(position);
+  return item.is_history || (place.ignores_window && item.is_late);
 }
 
 const TopicFeed::Positions& TopicFeed::positions_of(const Place& place) const {

@@ -7,9 +7,11 @@
 #include <functional>
 #include <limits>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "bruit/core/feed/feed.h"
@@ -27,6 +29,7 @@ class TopicFeed {
     Space space = 0;
     std::string label{};  // see stored_value.h; empty for all topics
     std::uint64_t end = std::numeric_limits<std::uint64_t>::max();  // it reads what is before this
+    bool ignores_window = false;  // It counts late items as history.
   };
 
   // `feed` outlives it.
@@ -38,9 +41,12 @@ class TopicFeed {
   void update(std::uint64_t readable_end);
 
   // Until member_now() reaches `end`, Cursor::now() stands before the first item that is not
-  // history.
-  void open_restart_window(core::Time end) { restart_window_end_ = end; }
-  // The position at which a reader from Cursor::now() begins. Takes amortised constant time.
+  // history. `is_for_peeks` limits that to the readers with ReadOptions::is_peek.
+  void open_restart_window(core::Time end, bool is_for_peeks = false) {
+    restart_window_end_ = end;
+    is_window_for_peeks_ = is_for_peeks;
+  }
+  // The position at which a reader of the window begins. Takes amortised constant time.
   std::uint64_t position_of_now() const;
 
   Place open(std::string_view topic, const ReadOptions& options) const;
@@ -54,6 +60,8 @@ class TopicFeed {
               const OnGap& on_gap) const;
   Extent measure(std::string_view topic, const ReadOptions& options) const;
   std::size_t length(Space space, std::string_view topic) const;
+  bool list_topics(std::string_view prefix, Space space,
+                   const std::function<bool(std::string_view)>& visit) const;
 
   Cursor cursor_at(std::uint64_t position) const;
   const core::Feed& feed() const { return feed_; }
@@ -65,7 +73,9 @@ class TopicFeed {
     Positions positions{};  // not empty
   };
   using Topics = std::unordered_map<std::string, Topic, TextHash, std::equal_to<>>;  // by label
+  using Name = std::pair<Space, std::string_view>;
 
+  static Name name_of(const Topics::value_type& topic);
   void forget_dropped_items();
   void index_new_items();
 
@@ -91,8 +101,11 @@ class TopicFeed {
   std::vector<core::Feed::Run> runs_;  // also those that the feed has forgotten since the start
   mutable DropRecord drops_;           // by label; reading makes it more exact
   core::Time restart_window_end_ = core::Time::min();
+  bool is_window_for_peeks_ = false;
   mutable std::uint64_t history_end_ = 0;  // every retained item before this position is history
   Topics topics_;
+  // From the first list_topics() on, it has exactly `topics_`, and refers to their labels.
+  mutable std::optional<std::set<Name>> names_;
   Positions gaps_;
   core::Fifo<Topics::value_type*> topic_of_;  // of each item of the feed; null for a gap
   std::array<std::size_t, std::size_t{all_spaces} + 1> space_lengths_{};

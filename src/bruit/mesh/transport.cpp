@@ -469,7 +469,14 @@ void Transport::lose(Link& link, const std::string& cause) {
     log_once("dial " + link.dialled,
              "Cannot connect to " + link.dialled + ": " + cause + ". The member keeps trying.");
   }
+  const std::optional<core::NodeId> peer = link.is_greeted ? link.peer : std::nullopt;
   drop(link);
+  if (!peer) return;
+  boost::asio::post(context_, [self = shared_from_this(), peer = *peer] {
+    if (self->observer_ != nullptr && !self->routes_.contains(peer)) {
+      self->observer_->on_disconnected(peer);
+    }
+  });
 }
 
 void Transport::drop(Link& link) {

@@ -34,6 +34,8 @@ class Transport : public std::enable_shared_from_this<Transport> {
     virtual void on_reached(const std::string& address, core::NodeId peer, std::uint64_t run) = 0;
     // There is a connection with `peer` again, after messages to it may have been lost.
     virtual void on_reconnected(core::NodeId peer) = 0;
+    // The last connection with `peer` has failed, or the peer has closed it.
+    virtual void on_disconnected(core::NodeId peer) = 0;
     // A message of `peer` is arriving slowly. The observer must not call the Transport from here.
     virtual void on_receiving(core::NodeId peer) = 0;
     // advertised() has changed.

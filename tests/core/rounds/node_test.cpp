@@ -52,7 +52,14 @@ struct RoundsNode : testing::Test {
   }
 };
 
+TEST_F(RoundsNode, EveryPublishCountsByDefault) {
+  create(1);
+  for (const char* state : {"on", "off", "on"}) EXPECT_EQ(publish(state), PublishResult::accepted);
+  EXPECT_THAT(texts(outbox.delivered), ElementsAre("on", "off", "on"));
+}
+
 TEST_F(RoundsNode, ASoleMemberDeliversAndSendsNothing) {
+  options.rounds.equal_values_are_one = true;
   create(1);
   EXPECT_EQ(publish("a"), PublishResult::accepted);
   EXPECT_EQ(publish("a"), PublishResult::duplicate);
@@ -64,6 +71,7 @@ TEST_F(RoundsNode, ASoleMemberDeliversAndSendsNothing) {
 }
 
 TEST_F(RoundsNode, ComparesOnlyRetainedValues) {
+  options.rounds.equal_values_are_one = true;
   options.rounds.retention.age_max = 1s;
   create(1);
   publish("a");
@@ -146,7 +154,6 @@ TEST_F(RoundsNode, SplitsWhatASlowDiskHeldUpIntoMessages) {
 TEST_F(RoundsNode, DoesNotRepeatStoredEntriesBeyondAHole) {
   const std::vector<Entry> stored{
       {remote, 3, Value("d")}, {remote, 0, Value("a")}, {remote, 2, Value("c")}};
-  options.rounds.equal_values_are_one = false;
   create_with_journal(stored);
   node->tick(start + 1h, outbox);  // a sweep empties the buffer of early entries
   for (const std::uint64_t sequence : {1, 2, 3, 4}) {
@@ -159,6 +166,7 @@ TEST_F(RoundsNode, DoesNotRepeatStoredEntriesBeyondAHole) {
 }
 
 TEST_F(RoundsNode, RepeatsAValueBeyondAHoleOnceUnderItsOwnOrigin) {
+  options.rounds.equal_values_are_one = true;
   std::vector<Entry> stored{{remote, 0, Value("a")}, {remote, 2, Value("c")}};
   for (const std::size_t repeats : {1, 0}) {
     options.journal = stored;

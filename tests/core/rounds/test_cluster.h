@@ -39,7 +39,7 @@ using Factory =
 
 struct Config {
   std::uint32_t count = 3;
-  RoundsOptions options{.budget = {}, .equal_values_are_one = false};
+  RoundsOptions options{};
   Duration latency = 100ms;
   Duration jitter{};
   std::uint32_t loss_percent = 0;

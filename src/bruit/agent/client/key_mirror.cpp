@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "bruit/agent/client/reconnect.h"
+#include "bruit/agent/client/stop_request.h"
 #include "bruit/agent/protocol/writer.h"
 
 namespace bruit::agent {
@@ -13,6 +14,9 @@ namespace {
 
 // So that a stream of changes does not keep the caller from acting on them.
 constexpr int pushes_per_call = 10'000;
+
+// For the agent's first reply, and for the end of its loading.
+constexpr std::chrono::seconds patience{10};
 
 // Returns the push's words, of which there are as many as its kind has.
 std::vector<Reply> receive_push(Connection& connection) {
@@ -28,7 +32,6 @@ std::vector<Reply> receive_push(Connection& connection) {
 }  // namespace
 
 std::optional<std::string> select_database(Connection& connection, int database) {
-  constexpr std::chrono::seconds patience{10};
   std::string request;
   Writer(request).bulks({"SELECT", std::to_string(database)});
   connection.send(request);
@@ -42,6 +45,15 @@ std::optional<std::string> select_database(Connection& connection, int database)
   if (reply.is_error && reply.text.starts_with(refusal_code::keys_loading)) return reply.reason();
   checked(reply);
   return std::nullopt;
+}
+
+std::optional<std::string> select_loaded_database(Connection& connection, int database) {
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  while (true) {
+    std::optional<std::string> loading = select_database(connection, database);
+    if (!loading || std::chrono::steady_clock::now() >= deadline) return loading;
+    pause_for(std::chrono::milliseconds(50));
+  }
 }
 
 void KeyMirror::start(Connection& connection, const std::string& pattern) {

@@ -15,6 +15,8 @@ namespace bruit::agent {
 
 // Returns the error of a read while the agent does not have all keys, or nothing.
 std::optional<std::string> select_database(Connection& connection, int database);
+// The same, but first waits up to 10 s for the end of loading.
+std::optional<std::string> select_loaded_database(Connection& connection, int database);
 
 class KeyMirror {
  public:

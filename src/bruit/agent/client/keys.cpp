@@ -28,7 +28,7 @@ std::string read_whole_input() {
 
 Connection connect_to_database(const std::string& socket, int database) {
   Connection connection(socket);
-  select_database(connection, database);
+  select_loaded_database(connection, database);
   return connection;
 }
 
@@ -90,7 +90,7 @@ int get_key(const std::string& socket, int database, const std::string& key) {
 
 int list_keys(const std::string& socket, int database, const std::string& pattern, bool json) {
   Connection connection(socket);
-  if (const auto loading = select_database(connection, database)) {
+  if (const auto loading = select_loaded_database(connection, database)) {
     throw std::runtime_error(*loading);
   }
   KeyMirror mirror;

@@ -29,7 +29,7 @@ struct flock lock_of(off_t byte) {
 }  // namespace
 
 LockedFile::LockedFile(const std::string& path, std::string_view title, std::string_view role)
-    : file_(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666)) {
+    : file_(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)) {
   if (!file_.is_open())
     throw std::runtime_error(fmt::format("cannot open {}: {}", title, last_error()));
   if (!try_lock()) {

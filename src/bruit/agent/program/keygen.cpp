@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -38,6 +39,18 @@ void warn_if_unreadable_for_service(const std::string& path) {
 }
 
 }  // namespace
+
+void print_key() {
+  // The shell has created the file of a redirection, usually for all users to read.
+  if (struct stat status{}; ::fstat(STDOUT_FILENO, &status) == 0 && S_ISREG(status.st_mode) &&
+                            (status.st_mode & S_IRWXO) != 0 &&
+                            ::fchmod(STDOUT_FILENO, status.st_mode & (S_IRWXU | S_IRWXG)) != 0) {
+    throw std::runtime_error(fmt::format(
+        "cannot close the output file to other users: {}. Write the secret to a file of your own",
+        last_error()));
+  }
+  print(mesh::generate_key() + "\n");
+}
 
 void create_key_file(const std::string& path) {
   const std::string line = mesh::generate_key() + "\n";

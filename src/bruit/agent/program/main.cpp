@@ -191,7 +191,7 @@ class CommandLine {
         "Create this file, which only you can read, instead of printing the secret");
     command->callback([this] {
       if (key_file_ == "-") {
-        print(mesh::generate_key() + "\n");
+        print_key();
       } else {
         create_key_file(path_of("the key file", key_file_));
       }

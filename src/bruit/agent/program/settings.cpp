@@ -95,6 +95,11 @@ void set_key_wait_max(Config& config, Text text) {
   }
 }
 
+void set_restart_window(Config& config, Text text) {
+  config.mesh.restart_window = duration_value(text);
+  config.mesh.restart_window_scope = mesh::WindowScope::all_readers;
+}
+
 constexpr auto settings = std::to_array<Setting>({
     {"name", "Cluster", "NAME", "", "Label this agent in lists and logs (default: the host name)",
      [](Config& config, Text text) { config.mesh.name = text; }},
@@ -126,8 +131,7 @@ constexpr auto settings = std::to_array<Setting>({
      "Hand over and leave the cluster on SIGTERM, if the data directory will be discarded",
      [](Config& config, Text text) { config.leaves_on_stop = switch_value(text); }},
     {"handover-timeout", "Cluster", "DURATION", "",
-     "In memory or with --leave-on-stop, wait up to this long on SIGTERM, and fail without a "
-     "handover",
+     "In memory or with --leave-on-stop, wait up to this long on SIGTERM, even if no agent replies",
      set_handover_timeout},
     {"max-isolation", "Cluster", "DURATION", "",
      "Fail /ready when no other agent was heard for this long (default: no limit)",
@@ -136,8 +140,11 @@ constexpr auto settings = std::to_array<Setting>({
      "Delay a message by up to this long, until the keys written before it arrive; 0 turns it off",
      set_key_wait_max},
     {"data-dir", "Storage", "DIR", "",
-     "Keep messages and keys in this directory (default: in memory only)",
+     "Keep messages and keys in this directory (required, unless --in-memory is given)",
      [](Config& config, Text text) { config.mesh.data_dir = text; }},
+    {"in-memory", "Storage", "", "",
+     "Keep messages and keys only in memory, and lose those that no other agent holds at a stop",
+     [](Config& config, Text text) { config.is_in_memory = switch_value(text); }},
     {"retain-for", "Storage", "DURATION", "24h", "Drop messages that are older than this",
      [](Config& config, Text text) { config.mesh.retain_for = duration_value(text); }},
     {"retain-bytes", "Storage", "SIZE", "64MiB", "Drop the oldest messages beyond this total size",
@@ -151,7 +158,7 @@ constexpr auto settings = std::to_array<Setting>({
      "Refuse writes that make the live keys larger than this; none of them is evicted",
      [](Config& config, Text text) { config.mesh.key_bytes_max = size_value(text); }, "map-bytes"},
     {"map-accept-incomplete", "Storage", "", "",
-     "Answer reads of keys without the whole state, if an address of --join will not return",
+     "Answer reads of keys at once, without waiting for peers that may hold more",
      [](Config& config, Text text) { config.mesh.accept_incomplete_keys = switch_value(text); }},
     {"socket", "Clients", "FILE", default_socket, "Accept clients at this Unix socket",
      [](Config& config, Text text) { config.socket = text; }},
@@ -166,8 +173,8 @@ constexpr auto settings = std::to_array<Setting>({
      "Close a connection that stalls in a request or a reply for this long", set_client_timeout},
     {"restart-window", "Clients", "DURATION", "",
      "For this long after a start, begin a client's first subscriptions with the messages and "
-     "keyspace events that the restart has held up (default: 0)",
-     [](Config& config, Text text) { config.mesh.restart_window = duration_value(text); }},
+     "keyspace events that the restart has held up (default: 60s, but not for XREAD or a new agent)",
+     set_restart_window},
     {"refuse-flush", "Clients", "", "", "Refuse FLUSHDB and FLUSHALL, which empty every agent",
      [](Config& config, Text text) { config.refuses_flushes = switch_value(text); }},
     {"metrics-listen", "Clients", "HOST:PORT", "", "Serve /metrics and /ready at this address",
@@ -235,6 +242,27 @@ std::vector<std::string> split_lists(const std::vector<std::string>& lists) {
   return items;
 }
 
+void check_storage(const Config& config) {
+  if (config.is_in_memory == config.mesh.data_dir.empty()) return;
+  throw UsageError(config.is_in_memory
+                       ? "--data-dir and --in-memory exclude each other. Remove one of them"
+                       : "--data-dir is required. Name a directory for the messages and keys, or "
+                         "give --in-memory if a stop may lose them");
+}
+
+// A reader of streams has a cursor, and a new agent has no subscribers that could return.
+void choose_restart_window(mesh::Options& options) {
+  constexpr mesh::Duration default_window = std::chrono::seconds(60);
+  const mesh::Duration window_max = std::min(options.retain_for, options.horizon) / 2;
+  if (options.restart_window_scope == mesh::WindowScope::peeks_after_restart) {
+    options.restart_window = std::min(default_window, window_max);
+  } else if (options.restart_window > window_max) {
+    throw UsageError(
+        "--restart-window is longer than half of --retain-for, so the agent could drop a message "
+        "before a subscriber asks for it. Shorten the window, or raise --retain-for and --horizon");
+  }
+}
+
 }  // namespace
 
 std::span<const Setting> all_settings() { return settings; }
@@ -261,6 +289,7 @@ Config load_config(const SettingValues& flags, const std::string& file) {
   Config config;
   constexpr std::size_t unset = std::numeric_limits<std::size_t>::max();
   config.mesh.value_size_max = unset;
+  config.mesh.restart_window_scope = mesh::WindowScope::peeks_after_restart;
   for (const Setting& setting : settings) {
     const auto [values, source, base] = choose(setting, flags, file_values, file);
     for (const std::string& value : setting.is_repeatable() ? split_lists(values) : values) {
@@ -294,11 +323,8 @@ Config load_config(const SettingValues& flags, const std::string& file) {
       config.mesh.retain_for > mesh::Options{}.retain_for) {
     throw UsageError("--retain-for is longer than --horizon. Raise --horizon");
   }
-  if (config.mesh.restart_window > std::min(config.mesh.retain_for, config.mesh.horizon) / 2) {
-    throw UsageError(
-        "--restart-window is longer than half of --retain-for, so the agent could drop a message "
-        "before a subscriber asks for it. Shorten the window, or raise --retain-for and --horizon");
-  }
+  choose_restart_window(config.mesh);
+  check_storage(config);
   return config;
 }
 

@@ -42,6 +42,12 @@ std::string_view encode_fields(Fields fields, std::string& buffer) {
   if (fields.size() == 2 && fields[0] == plain_field && !fields[1].starts_with(fields_marker)) {
     return fields[1];
   }
+  return encode_entry(fields, buffer);
+}
+
+bool is_entry(std::string_view stored) { return stored.starts_with(fields_marker); }
+
+std::string_view encode_entry(Fields fields, std::string& buffer) {
   buffer = fields_marker;
   for (const std::string_view item : fields) {
     std::size_t size = item.size();

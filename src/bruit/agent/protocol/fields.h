@@ -1,6 +1,6 @@
 // A value is bytes, and a stream entry is a list of fields. Each can be read as the other.
 //
-// The entry with the single field "value" is stored as that field's bytes. Any other entry is
+// A published message is stored as its bytes, and reads as the single field "value". An entry is
 // stored as the four bytes FF 42 46 01, whose last is the version of this format, followed by each
 // name and value with its length in LEB128. Journals hold this format.
 #pragma once
@@ -18,8 +18,12 @@ using Fields = std::span<const std::string_view>;
 inline constexpr std::string_view plain_field = "value";
 inline constexpr std::string_view gap_field = "gap";
 
-// Returns the stored form of at least one field. The result refers to `fields` or to `buffer`.
+// Returns the shortest stored form of at least one field, which for a message is its bytes. The
+// result refers to `fields` or to `buffer`.
 std::string_view encode_fields(Fields fields, std::string& buffer);
+// Returns the form that tells an entry from a message. The result refers to `buffer`.
+std::string_view encode_entry(Fields fields, std::string& buffer);
+bool is_entry(std::string_view stored);
 
 // Replaces `fields` by views of `stored`. Bytes that are no valid encoding are the field "value".
 void decode_fields(std::string_view stored, std::vector<std::string_view>& fields);

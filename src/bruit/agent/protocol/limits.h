@@ -16,17 +16,23 @@ struct RequestLimits {
   std::size_t discarded_bytes_max = 64 * mebibyte;
   // The same for a request that exceeds `arguments_max`.
   std::size_t discarded_arguments_max = 1'000'000;
+  bool admits_subscriptions = true;  // Their commands have `subscription_limits` instead.
 };
 inline constexpr RequestLimits unauthenticated_limits{.bytes_max = 16 * kibibyte,
                                                       .arguments_max = 10,
                                                       .discarded_bytes_max = 0,
-                                                      .discarded_arguments_max = 0};
+                                                      .discarded_arguments_max = 0,
+                                                      .admits_subscriptions = false};
 inline constexpr std::size_t inline_bytes_max = 64 * kibibyte;
 
 // Also the limit of a pattern.
 inline constexpr std::size_t topic_bytes_max = 255;
 inline constexpr std::size_t subscriptions_max = 65536;  // Per client.
 inline constexpr std::size_t patterns_max = 1024;        // Per client.
+// A library that reconnects names all its channels in one command. RESP adds 8 bytes to each.
+inline constexpr RequestLimits subscription_limits{
+    .bytes_max = (subscriptions_max + 1) * (topic_bytes_max + 8),
+    .arguments_max = subscriptions_max + 1};
 
 inline constexpr std::size_t database_count = 16;
 inline constexpr std::size_t key_bytes_max = kibibyte;

@@ -13,6 +13,7 @@ inline constexpr std::string_view too_large = "TOOLARGE";
 inline constexpr std::string_view back_pressure = "BACKPRESSURE";
 inline constexpr std::string_view disk = "DISK";
 inline constexpr std::string_view leaving = "LEAVING";  // or stopping
+inline constexpr std::string_view overtaken = "OVERTAKEN";
 // As in Redis, these two are the first word, except after EXECABORT.
 inline constexpr std::string_view keys_full = "OOM";
 inline constexpr std::string_view keys_loading = "LOADING";
@@ -28,7 +29,7 @@ inline std::string_view without_error_codes(std::string_view error) {
   error.remove_prefix(4);
   const std::size_t space = error.find(' ');
   if (space == std::string_view::npos) return error;
-  for (const std::string_view code : {too_large, back_pressure, disk, leaving}) {
+  for (const std::string_view code : {too_large, back_pressure, disk, leaving, overtaken}) {
     if (error.substr(0, space) == code) return error.substr(space + 1);
   }
   return error;

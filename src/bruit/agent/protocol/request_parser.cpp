@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cstdint>
 
@@ -96,7 +97,20 @@ ParseStatus RequestParser::parse(std::string_view input, const RequestLimits& li
   return input.front() == '*' ? parse_array(input, limits) : parse_inline(input, limits);
 }
 
+const RequestLimits& RequestParser::limits_of(std::string_view input,
+                                              const RequestLimits& usual) const {
+  constexpr auto names = std::to_array<std::string_view>(
+      {"subscribe", "ssubscribe", "unsubscribe", "sunsubscribe"});
+  const auto is_named = [&](std::string_view each) { return is_word(name(input), each); };
+  return usual.admits_subscriptions && std::ranges::any_of(names, is_named) ? subscription_limits
+                                                                            : usual;
+}
+
 void RequestParser::reset() {
+  if (ranges_.capacity() > 2 * RequestLimits{}.arguments_max) {
+    ranges_ = decltype(ranges_)();
+    arguments_ = decltype(arguments_)();
+  }
   position_ = 0;
   count_.reset();
   ranges_.clear();
@@ -143,9 +157,12 @@ ParseStatus RequestParser::parse_array(std::string_view input, const RequestLimi
     count_ = static_cast<std::size_t>(std::max<std::int64_t>(line.length, 0));
     position_ = line.size;
   }
-  if (*count_ > limits.arguments_max) return Status::oversized;
   while (ranges_.size() < *count_) {
     if (const Status status = parse_bulk(input, limits); status != Status::complete) return status;
+    if (ranges_.size() == 1 && *count_ > limits.arguments_max &&
+        *count_ > limits_of(input, limits).arguments_max) {
+      return Status::oversized;
+    }
   }
   arguments_.clear();
   for (const auto& [offset, size] : ranges_) arguments_.push_back(input.substr(offset, size));
@@ -161,7 +178,8 @@ ParseStatus RequestParser::parse_bulk(std::string_view input, const RequestLimit
   if (line.status == Status::malformed || line.length < 0) return fail("invalid bulk length");
   const auto size = static_cast<std::size_t>(line.length);
   const std::size_t offset = position_ + line.size;
-  if (offset + size + 2 > limits.bytes_max) {
+  if (offset + size + 2 > limits.bytes_max &&
+      offset + size + 2 > limits_of(input, limits).bytes_max) {
     if (!ranges_.empty() && size <= limits.discarded_bytes_max && limits.discarded_bytes_max > 0) {
       return Status::oversized;
     }

@@ -41,6 +41,9 @@ class RequestParser {
     return ranges_.empty() ? std::string_view() : input.substr(ranges_[0].first, ranges_[0].second);
   }
 
+  // The limits of the present request, which depend on its name.
+  const RequestLimits& limits_of(std::string_view input, const RequestLimits& usual) const;
+
   std::string_view error() const { return error_; }
 
   // Prepares for the next request.

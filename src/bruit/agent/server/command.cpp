@@ -31,16 +31,15 @@ std::string unknown_subcommand_error(Arguments arguments) {
                      echoed(arguments[1]), arguments[0]);
 }
 
-std::int64_t integer_argument(std::string_view text) {
-  const auto number = to_integer<std::int64_t>(text);
-  if (!number) throw CommandError(integer_error);
-  return *number;
+std::optional<std::int64_t> parse_integer_argument(std::string_view text) {
+  const bool has_leading_zero = text != "0" && (text.starts_with('0') || text.starts_with("-0"));
+  return has_leading_zero ? std::nullopt : to_integer<std::int64_t>(text);
 }
 
-std::int64_t strict_integer_argument(std::string_view text) {
-  const bool has_leading_zero = text != "0" && (text.starts_with('0') || text.starts_with("-0"));
-  if (has_leading_zero) throw CommandError(integer_error);
-  return integer_argument(text);
+std::int64_t integer_argument(std::string_view text) {
+  const auto number = parse_integer_argument(text);
+  if (!number) throw CommandError(integer_error);
+  return *number;
 }
 
 std::string_view topic_argument(std::string_view text) {

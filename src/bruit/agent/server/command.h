@@ -76,6 +76,14 @@ struct Command {
   // The positions of the arguments that are keys, as COMMAND reports them. The last one is -1.
   struct KeyPlaces {
     int first = 0, last = 0, step = 0;
+
+    template <typename Visit>
+    void for_each(Arguments arguments, const Visit& visit) const {
+      const int end = last < 0 ? static_cast<int>(arguments.size()) : last + 1;
+      for (int i = first; step > 0 && i < end; i += step) {
+        visit(arguments[static_cast<std::size_t>(i)]);
+      }
+    }
   };
 
   std::string_view name;
@@ -122,10 +130,10 @@ std::string invalid_topic_error();
 std::string arity_error(std::string_view command);
 std::string unknown_subcommand_error(Arguments arguments);
 
+// As in Redis, a number with a leading zero is none, and neither is "-0".
+std::optional<std::int64_t> parse_integer_argument(std::string_view text);
 // These throw CommandError.
 std::int64_t integer_argument(std::string_view text);
-// Also refuses leading zeros and "-0", as Redis does. The commands of release 0.3 accept them.
-std::int64_t strict_integer_argument(std::string_view text);
 std::string_view topic_argument(std::string_view text);
 
 // Runs `command`, and replies with its CommandError if it throws one.

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "bruit/agent/server/keys/first_sync_gate.h"
-
 namespace bruit::agent {
 
 void CommandQueue::add(const Command& command, Arguments arguments) {
@@ -12,7 +10,7 @@ void CommandQueue::add(const Command& command, Arguments arguments) {
   writes_values_ = writes_values_ || command.writes == Command::Writes::values;
   writes_keys_ = writes_keys_ || command.writes == Command::Writes::keys;
   reads_keys_ = reads_keys_ || command.needs_all_keys;
-  needs_first_sync_ = needs_first_sync_ || agent::needs_first_sync(command, arguments);
+  footprint_.add(command, arguments);
   streams_ = std::max(streams_, command.streams);
   // In a transaction, a command such as SELECT runs after the commit, and only if that succeeds.
   const bool changes_state =

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "bruit/agent/server/command.h"
+#include "bruit/agent/server/order/footprint.h"
 
 namespace bruit::agent {
 
@@ -25,7 +26,7 @@ class CommandQueue {
   // With both values and keys, it counts as writing values.
   Command::Writes writes() const;
   bool writes_keys() const { return writes_keys_; }
-  bool needs_first_sync() const { return needs_first_sync_; }
+  const Footprint& footprint() const { return footprint_; }
   // Whether a reply depends on the keys.
   bool reads_keys() const { return reads_keys_; }
   StreamAccess streams() const { return streams_; }
@@ -51,7 +52,7 @@ class CommandQueue {
   std::string text_;                // all arguments, one after the other
   bool has_failed_ = false;
   bool writes_values_ = false, writes_keys_ = false, reads_keys_ = false, may_overlap_ = true;
-  bool needs_first_sync_ = false;  // for any of its commands; implies `writes_keys_`
+  Footprint footprint_;
   StreamAccess streams_ = StreamAccess::none;
 };
 

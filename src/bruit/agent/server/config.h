@@ -18,6 +18,7 @@ struct Config {
   std::string metrics_listen;  // Empty: no HTTP listener.
   std::size_t clients_max = 0;
   std::chrono::nanoseconds client_timeout{};
+  bool is_in_memory = false;  // exactly if `mesh.data_dir` is empty
   bool refuses_flushes = false;
   bool leaves_on_stop = false;
   std::optional<std::chrono::nanoseconds> handover_timeout;

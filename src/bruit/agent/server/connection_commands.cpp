@@ -34,7 +34,7 @@ void set_client_name(Session& session, std::string_view name) {
 }
 
 Resp protocol_argument(std::string_view text) {
-  const auto version = to_integer<std::int64_t>(text);
+  const auto version = parse_integer_argument(text);
   if (!version) throw CommandError("ERR Protocol version is not an integer or out of range");
   if (*version != 2 && *version != 3) throw CommandError("NOPROTO unsupported protocol version");
   return static_cast<Resp>(*version);

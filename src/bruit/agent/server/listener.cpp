@@ -129,6 +129,7 @@ void Listener::listen(const asio::generic::stream_protocol::endpoint& endpoint) 
   if (!error && !is_tcp_ && ::chmod(name_.c_str(), 0660) != 0) {
     error.assign(errno, boost::system::system_category());
   }
+  if (!error) acceptor_.non_blocking(true, error);
   if (!error) acceptor_.listen(Socket::max_listen_connections, error);
   if (error) {
     throw std::runtime_error(
@@ -150,14 +151,26 @@ void Listener::accept() {
         if (!cancelled) accept();
       });
     }
-    if (is_tcp_) {
-      socket.set_option(Tcp::no_delay(true), error);
-      probe_when_idle(socket);
+    // A busy turn takes milliseconds, so one connection per turn would keep thousands of returning
+    // clients waiting for longer than the restart window.
+    constexpr int accepts_per_turn = 256;
+    for (int count = 1; !error; ++count) {
+      adopt(std::move(socket));
+      if (count == accepts_per_turn) break;
+      socket = acceptor_.accept(error);
     }
-    socket.non_blocking(true, error);
-    on_accept_(std::move(socket));
     accept();
   });
+}
+
+void Listener::adopt(Socket socket) {
+  ErrorCode ignored;
+  if (is_tcp_) {
+    socket.set_option(Tcp::no_delay(true), ignored);
+    probe_when_idle(socket);
+  }
+  socket.non_blocking(true, ignored);
+  on_accept_(std::move(socket));
 }
 
 }  // namespace bruit::agent

@@ -38,6 +38,7 @@ class Listener {
  private:
   void listen(const asio::generic::stream_protocol::endpoint& endpoint);
   void accept();
+  void adopt(Socket socket);
 
   asio::basic_socket_acceptor<asio::generic::stream_protocol> acceptor_;
   asio::steady_timer retry_;

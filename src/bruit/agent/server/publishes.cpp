@@ -135,11 +135,7 @@ bool Publishes::try_to_share(const Command& command, Arguments arguments, std::s
   if (bytes > shared_room_) return false;
   shared_room_ -= bytes;
   shared_batch_.take_key_writes(batch_);
-  const auto [first, last, step] = command.keys;
-  const auto end = last < 0 ? arguments.size() : static_cast<std::size_t>(last) + 1;
-  for (auto i = static_cast<std::size_t>(first); i < end; i += static_cast<std::size_t>(step)) {
-    shared_keys_.set(bit_of(arguments[i]));
-  }
+  command.keys.for_each(arguments, [this](std::string_view key) { shared_keys_.set(bit_of(key)); });
   return true;
 }
 

@@ -15,9 +15,10 @@
 #include "bruit/agent/server/command_counts.h"
 #include "bruit/agent/server/config.h"
 #include "bruit/agent/server/input_budget.h"
-#include "bruit/agent/server/keys/first_sync_gate.h"
 #include "bruit/agent/server/keys/keyspace_events.h"
 #include "bruit/agent/server/listener.h"
+#include "bruit/agent/server/order/first_sync_gate.h"
+#include "bruit/agent/server/order/request_order.h"
 #include "bruit/agent/server/publishes.h"
 #include "bruit/agent/server/streams/streams.h"
 #include "bruit/agent/server/turns.h"
@@ -67,6 +68,10 @@ class Server {
   bool has_mesh() const { return has_mesh_; }
   bool is_durable() const { return !config_.mesh.data_dir.empty(); }
   bool has_restart_window() const { return config_.mesh.restart_window > mesh::Duration::zero(); }
+  // Whether the window also covers XREAD from "$".
+  bool has_window_for_streams() const {
+    return config_.mesh.restart_window_scope == mesh::WindowScope::all_readers;
+  }
   const Config& config() const { return config_; }
   mesh::Mesh& mesh() { return mesh_; }
   Channels& channels() { return channels_; }
@@ -75,6 +80,7 @@ class Server {
   InputBudget& input_budget() { return input_budget_; }
   Publishes& publishes() { return publishes_; }
   FirstSyncGate& first_sync() { return first_sync_; }
+  RequestOrder& request_order() { return request_order_; }
   Turns& turns() { return turns_; }
   ClientCounters& counters() { return counters_; }
   // The counters with the present lag. It takes a system call for each active subscriber.
@@ -100,6 +106,7 @@ class Server {
   Publishes publishes_;
   Turns turns_;
   FirstSyncGate first_sync_{*this};
+  RequestOrder request_order_;
   asio::steady_timer stall_timer_;
   bool is_stall_check_scheduled_ = false;
   mesh::Subscription arrivals_;

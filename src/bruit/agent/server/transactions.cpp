@@ -235,7 +235,6 @@ void run_discard(Server& /*server*/, Session& session, Arguments /*arguments*/) 
 bool may_execute(Server& server, Session& session, const CommandQueue& queue) {
   const bool is_behind_others = !session.state().replies.empty();
   if (is_behind_others && !queue.may_overlap()) return false;
-  if (queue.needs_first_sync() && !server.first_sync().admits()) return false;
   const bool uses_keys = queue.reads_keys() || queue.writes_keys();
   if (uses_keys && !server.publishes().keeps_order(session, queue.reads_keys())) return false;
   // The mesh refuses keys with messages at once if the log is full. The client's own pending

@@ -23,8 +23,8 @@ struct Wait {
 };
 
 Wait parse_wait(std::string_view members, std::string_view timeout) {
-  const std::int64_t count = strict_integer_argument(members);
-  const std::int64_t limit = strict_integer_argument(timeout);
+  const std::int64_t count = integer_argument(members);
+  const std::int64_t limit = integer_argument(timeout);
   if (limit < 0) throw CommandError("ERR timeout is negative");
   return {static_cast<std::size_t>(std::max<std::int64_t>(count, 0)),
           limit > 0 ? std::optional(std::chrono::milliseconds(limit)) : std::nullopt};
@@ -77,11 +77,11 @@ void run_wait(Server& server, Session& session, Arguments arguments) {
 }
 
 void run_waitaof(Server& server, Session& session, Arguments arguments) {
-  const std::int64_t local = strict_integer_argument(arguments[1]);
+  const std::int64_t local = integer_argument(arguments[1]);
   if (local < 0 || local > 1) {
     throw CommandError("ERR value is out of range, value must between 0 and 1");
   }
-  if (strict_integer_argument(arguments[2]) < 0) {
+  if (integer_argument(arguments[2]) < 0) {
     throw CommandError("ERR value is out of range, must be positive");
   }
   Wait wait = parse_wait(arguments[2], arguments[3]);

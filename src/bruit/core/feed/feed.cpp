@@ -38,6 +38,7 @@ Feed::Feed(const Retention& retention, std::uint64_t run, Time now)
 
 Feed::Feed(const Retention& retention, std::uint64_t run, Time now, Stored stored)
     : retention_(retention),
+      constructed_(now),
       started_(now),
       runs_(std::move(stored.runs)),
       first_(stored.first),
@@ -89,7 +90,7 @@ void Feed::append(const Outbox& outbox, Time now) {
   const auto append_entries = [&](std::size_t until) {
     for (; next < std::min(until, outbox.delivered.size()); ++next) {
       const Time published = born(outbox.delivered_ages, next);
-      append({outbox.delivered[next], published, published < started_});
+      append({outbox.delivered[next], published, published < started_, published < constructed_});
     }
   };
   for (std::size_t i = 0; i < outbox.gaps.size(); ++i) {
@@ -97,11 +98,13 @@ void Feed::append(const Outbox& outbox, Time now) {
     const bool is_adjacent = i > 0 && outbox.gaps[i - 1].position == gap.position;
     append_entries(std::exchange(gap.position, 0));
     const bool is_history = born(outbox.gap_ages, i) < started_;
+    const bool is_late = born(outbox.gap_ages, i) < constructed_;
     if (is_adjacent) {
       Item& last = items_.back();
-      last = {merged(*last.gap(), gap), now, last.is_history && is_history};
+      last = {merged(*last.gap(), gap), now, last.is_history && is_history,
+              last.is_late && is_late};
     } else {
-      append({gap, now, is_history});
+      append({gap, now, is_history, is_late});
     }
   }
   append_entries(outbox.delivered.size());

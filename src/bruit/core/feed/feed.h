@@ -42,6 +42,7 @@ class Feed {
     std::variant<Entry, Gap> content;  // Gap::position is zero
     Time born;                         // when the value was published, or the gap reported
     bool is_history = false;           // F5
+    bool is_late = false;              // It arrived in this run, and is history without a window.
 
     // Exactly one of these is not null.
     const Entry* entry() const { return std::get_if<Entry>(&content); }
@@ -135,7 +136,8 @@ class Feed {
   void forget_dropped_runs();
 
   Retention retention_;
-  Time started_;
+  Time constructed_;
+  Time started_;  // where history ends; at most `constructed_`
   std::vector<Run> runs_;
   std::uint64_t first_;
   std::deque<Item> items_;

@@ -10,11 +10,14 @@ namespace bruit::core::keys {
 Readiness::Readiness(bool is_complete, bool accepts_incomplete, Time start)
     : is_complete_(is_complete), accepts_incomplete_(accepts_incomplete), start_(start) {}
 
-// The operator of a member that accepts an incomplete state has given its silent seeds up.
+// The operator of a member that accepts an incomplete state has given its silent seeds up. A member
+// that waits for founds_at() reports no seeds. A newcomer would otherwise become complete through
+// it, and would then end that wait.
 void Readiness::describe(Sender& self) const {
   self.is_complete = is_complete_;
   self.is_ready = is_ready();
-  self.knows_seeds = !is_complete_ && (!seeds_.has_silent || is_ready());
+  const bool is_founding = !is_settled_ && founds_at() > start_;
+  self.knows_seeds = !is_complete_ && !is_founding && (!seeds_.has_silent || is_ready());
   if (self.knows_seeds) self.seeds = seeds_.members;
 }
 
@@ -30,7 +33,8 @@ void Readiness::on_heard(NodeId peer, Time now) {
 }
 
 void Readiness::on_caught_up(NodeId peer, bool was_ready) {
-  is_settled_ = is_settled_ || was_ready;
+  // A ready peer may only have accepted an incomplete state.
+  is_settled_ = is_settled_ || (was_ready && founds_at() == start_);
   if (!is_settled_) covered_.insert(peer);
 }
 
@@ -69,12 +73,19 @@ std::set<NodeId> Readiness::awaited(NodeId self, std::span<const NodeId> others)
   return awaited;
 }
 
+// A new member whose seeds lead to no other member may be a former one with a new disk. It must not
+// take its empty state for the whole one before its peers have had time to dial it.
+Time Readiness::founds_at() const {
+  if (is_readable() || seeds_.has_silent || !seeds_.members.empty()) return start_;
+  return start_ + (seeds_.lead_only_to_self ? timing::settle_silence : timing::founder_wait);
+}
+
 // The members of a running cluster dial their seeds, so one whose seeds are itself waits for that.
 // A long downtime makes all peers missing, and they may be the only ones with the recent keys.
 Time Readiness::settles_at(std::span<const NodeId> others) const {
   const bool waits =
       seeds_.has_silent || has_unlisted_ || (seeds_.lead_only_to_self && others.empty());
-  Time at = waits ? start_ + timing::settle_silence : start_;
+  Time at = waits ? start_ + timing::settle_silence : founds_at();
   for (const NodeId other : others) {
     if (covered_.contains(other)) continue;
     const auto silent = silent_since_.find(other);

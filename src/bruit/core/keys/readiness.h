@@ -45,6 +45,7 @@ class Readiness {
   std::set<NodeId> awaited(NodeId self, std::span<const NodeId> others) const;
 
  private:
+  Time founds_at() const;
   Time settles_at(std::span<const NodeId> others) const;
   std::set<NodeId> uncovered_seeds(NodeId self) const;
 

@@ -249,6 +249,11 @@ void Member::reconnected(NodeId peer, Time now, Output& output) {
   if (node_.roster().is_present(peer)) keys_.reconnected(peer, running_clock(now));
 }
 
+void Member::disconnected(NodeId peer, Time now, Output& output) {
+  node_.synchronize(peer, now, outbox_);
+  absorb(now, output);
+}
+
 void Member::receiving(NodeId peer, Time now) {
   heard_at_ = now;
   node_.on_progress(peer, now);

@@ -75,7 +75,7 @@ void Restart::note_passed(TopicFeed::Place place, std::uint64_t end) {
 void Restart::note_read(std::string_view topic, const ReadOptions& options, Cursor next) {
   const bool is_from_now = options.skip_history || options.after == Cursor::now();
   if (!is_from_now || options.is_peek || options.is_reversed || file_.empty() ||
-      options_.restart_window == Duration::zero()) {
+      options_.restart_window == Duration::zero() || !is_for_all_readers()) {
     return;
   }
   const TopicFeed::Place rest =

@@ -58,7 +58,12 @@ class Restart {
   };
   using Selection = std::pair<Space, std::string>;  // the `space` and `label` of a Place
 
-  bool tracks(const TopicFeed::Place& place) const { return place.skips_history && !file_.empty(); }
+  bool is_for_all_readers() const {
+    return options_.restart_window_scope == WindowScope::all_readers;
+  }
+  bool tracks(const TopicFeed::Place& place) const {
+    return place.skips_history && !file_.empty() && is_for_all_readers();
+  }
   void inherit_keys(const std::optional<RestartRecord>& inherited);
   void note_passed(TopicFeed::Place place, std::uint64_t end);
   void note_owed(const EndedReader& reader);

@@ -37,7 +37,7 @@ RestartRecord decode_restart_content(journal::Decoder in) {
 // Opens `path`, writes `bytes`, and syncs it.
 std::error_code write_and_sync(const std::filesystem::path& path, int flags,
                                std::string_view bytes) {
-  const int descriptor = ::open(path.c_str(), flags | O_CLOEXEC, 0640);
+  const int descriptor = ::open(path.c_str(), flags | O_CLOEXEC, 0600);
   if (descriptor == -1) return {errno, std::generic_category()};
   int error = 0;
   while (error == 0 && !bytes.empty()) {
@@ -104,8 +104,8 @@ std::optional<RestartRecord> load_restart_record(const Options& options, const c
 
 std::error_code store_restart_record(const std::filesystem::path& file, std::string_view bytes) {
   const std::filesystem::path temporary = file.string() + "-new";
-  std::error_code error =
-      write_and_sync(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW, bytes);
+  ::unlink(temporary.c_str());  // A file that a crash has left would keep its mode.
+  std::error_code error = write_and_sync(temporary, O_WRONLY | O_CREAT | O_EXCL, bytes);
   if (!error) std::filesystem::rename(temporary, file, error);
   if (!error) return write_and_sync(file.parent_path(), O_RDONLY | O_DIRECTORY, {});
   ::unlink(temporary.c_str());

@@ -78,6 +78,7 @@ maelstrom::Application BroadcastPrograms::program(std::uint32_t node, std::uint6
                                        std::optional<std::span<const core::Entry>> journal,
                                        const core::JournalState* state) {
         core::StrategyOptions options = options_;
+        options.rounds.equal_values_are_one = true;  // The challenges broadcast a set.
         options.journal = journal;
         options.journal_state = state;
         options.incarnation = incarnation;

@@ -27,6 +27,7 @@ void InProcessHost::add_journals(Duration sync) {
 void InProcessHost::begin(std::uint32_t node, Time now) {
   Node& state = nodes_[node];
   core::StrategyOptions options = options_;
+  options.rounds.equal_values_are_one = true;  // The challenges broadcast a set.
   options.incarnation = incarnations_.next();
   context_.started(node, state.journal != nullptr && !state.journal->disk.is_empty(), now);
   core::JournalState stored;

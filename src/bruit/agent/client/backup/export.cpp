@@ -82,7 +82,7 @@ class Exporter {
 
  private:
   void select(int database) {
-    if (const auto loading = select_database(connection_, database))
+    if (const auto loading = select_loaded_database(connection_, database))
       throw std::runtime_error(*loading);
   }
 

@@ -38,6 +38,19 @@ std::optional<mesh::KeyValue> KeyAccess::get(std::string_view key) const {
   return mesh_.get(key, options_);
 }
 
+std::optional<mesh::KeyValue> KeyAccess::get_string(std::string_view key) const {
+  std::optional<mesh::KeyValue> found = get(key);
+  if (!found && is_stream(key)) throw CommandError(wrong_type_error);
+  return found;
+}
+
+bool KeyAccess::is_stream(std::string_view name) const {
+  if (stage_ != nullptr && stage_->session.state().added_streams.contains(options_.space, name)) {
+    return true;
+  }
+  return is_retained_stream(mesh_, options_.space, name);
+}
+
 std::uint64_t KeyAccess::scan(std::uint64_t cursor, std::size_t effort,
                               const mesh::OnKey& on_key) const {
   const auto pass = [&](const mesh::KeyEntry& entry) {

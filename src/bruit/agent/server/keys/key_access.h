@@ -21,6 +21,10 @@ class KeyAccess {
   explicit KeyAccess(Stage& stage);
 
   std::optional<mesh::KeyValue> get(std::string_view key) const;
+  // Like get(), but throws CommandError for a stream.
+  std::optional<mesh::KeyValue> get_string(std::string_view key) const;
+  // A key of the same name may exist too, if two agents have created them at the same time.
+  bool is_stream(std::string_view name) const;
   // See mesh::Mesh::scan(). A key that only the batch has comes with the last part.
   std::uint64_t scan(std::uint64_t cursor, std::size_t effort, const mesh::OnKey& on_key) const;
   void include_hidden() { options_.includes_hidden = true; }  // in scans

@@ -24,6 +24,7 @@ constexpr std::size_t flush_effort = 1024;
 struct FlushPlace {
   mesh::Space database, last;
   std::uint64_t cursor = 0;
+  std::shared_ptr<RequestOrder::Wait> wait{};  // of a flush that takes several steps
 
   bool is_end() const { return database > last; }
   void advance(std::uint64_t next) {
@@ -40,6 +41,17 @@ FlushPlace parse_flush(Arguments arguments, mesh::Space selected) {
   return {0, mesh::key_spaces - 1};
 }
 
+void refuse_streams(Server& server, Session& session, const FlushPlace& place) {
+  for (mesh::Space database = place.database; database <= place.last; ++database) {
+    if (const auto name = find_stream(server.mesh(), session.state().added_streams, database)) {
+      throw UnsupportedWrite(fmt::format(
+          "ERR a flush cannot delete the stream '{}' in database {}: only the retention drops "
+          "entries. Delete the keys by name, or keep streams in another database",
+          echoed(*name), database));
+    }
+  }
+}
+
 // The other members see only deletes, so this line is the one trace of a flush.
 void log_flush(const FlushPlace& place, std::string_view source) {
   const std::string databases =
@@ -48,14 +60,17 @@ void log_flush(const FlushPlace& place, std::string_view source) {
             fmt::format("{} flushes the keys of {} on every agent", source, databases));
 }
 
-// It goes on if the client disconnects, as any other write does.
+// It goes on if the client disconnects, but then spares the keys that later requests have written.
 void continue_flush(Server& server, const std::shared_ptr<Session>& session, const Command& command,
                     FlushPlace place) {
+  if (session->has_gone()) place.wait->note_gone();
   const mesh::KeyOptions options{
       .space = place.database, .includes_pending = true, .includes_hidden = true};
   mesh::Batch batch;
   batch.await_pending_keys();
-  const auto erase = [&](const mesh::KeyEntry& entry) { batch.erase(entry.key, options.space); };
+  const auto erase = [&](const mesh::KeyEntry& entry) {
+    if (!place.wait->is_overwritten(hash_of_key(entry.key))) batch.erase(entry.key, options.space);
+  };
   place.advance(server.mesh().scan(place.cursor, flush_effort, erase, options));
   const auto go_on = [&server, session, &command, place](const mesh::PublishResult& result) {
     if (result && !place.is_end() && !server.context().stopped()) {
@@ -71,6 +86,8 @@ void continue_flush(Server& server, const std::shared_ptr<Session>& session, con
       session->reply().error(write_error(result) + " Some keys may be deleted.");
     } else if (!place.is_end()) {
       session->reply().error("UNKNOWN The agent has stopped. Some keys may be deleted.");
+    } else if (place.wait->has_lost_track()) {
+      session->reply().error(fmt::format("{} Some keys may be deleted.", overtaken_error));
     } else {
       session->reply().simple("OK");
     }
@@ -83,7 +100,9 @@ void continue_flush(Server& server, const std::shared_ptr<Session>& session, con
 }  // namespace
 
 void run_flush(Server& server, Session& session, Arguments arguments) {
-  const FlushPlace place = parse_flush(arguments, session.state().database);
+  FlushPlace place = parse_flush(arguments, session.state().database);
+  refuse_streams(server, session, place);
+  place.wait = std::make_shared<RequestOrder::Wait>(server.request_order().begin_wait());
   log_flush(place, fmt::format("client {}", session.state().id));
   session.state().awaits_cluster = true;
   continue_flush(server, session.shared_from_this(), command_named(arguments[0]), place);
@@ -91,6 +110,7 @@ void run_flush(Server& server, Session& session, Arguments arguments) {
 
 StagedReply stage_flush(Stage& stage, Arguments arguments) {
   const mesh::Space selected = stage.database;
+  refuse_streams(stage.server, stage.session, parse_flush(arguments, selected));
   for (FlushPlace place = parse_flush(arguments, selected); !place.is_end();) {
     stage.database = place.database;
     KeyAccess keys(stage);

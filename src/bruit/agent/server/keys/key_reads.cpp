@@ -53,9 +53,12 @@ ScanOptions scan_options(Arguments rest) {
     if (is_word(rest[0], "match")) {
       options.pattern = key_pattern_argument(rest[1]);
     } else if (is_word(rest[0], "type")) {
+      if (is_word(rest[1], "stream")) {
+        throw CommandError("ERR SCAN lists no streams, only strings. Ask for a stream by its name");
+      }
       options.wants_strings = is_word(rest[1], "string");
-    } else if (is_word(rest[0], "count") && strict_integer_argument(rest[1]) > 0) {
-      options.count = static_cast<std::size_t>(strict_integer_argument(rest[1]));
+    } else if (is_word(rest[0], "count") && integer_argument(rest[1]) > 0) {
+      options.count = static_cast<std::size_t>(integer_argument(rest[1]));
     } else {
       throw CommandError(syntax_error);
     }
@@ -72,7 +75,7 @@ std::string_view key_pattern_argument(std::string_view text) {
 }
 
 void key_get(KeyAccess& keys, Arguments arguments, Writer& reply) {
-  const auto found = keys.get(arguments[1]);
+  const auto found = keys.get_string(arguments[1]);
   found ? reply.bulk(found->value) : reply.null_bulk();
 }
 
@@ -86,21 +89,23 @@ void key_mget(KeyAccess& keys, Arguments arguments, Writer& reply) {
 }
 
 void key_exists(KeyAccess& keys, Arguments arguments, Writer& reply) {
-  const auto exists = [&](std::string_view key) { return keys.get(key).has_value(); };
+  const auto exists = [&](std::string_view key) { return keys.get(key) || keys.is_stream(key); };
   reply.integer(static_cast<std::size_t>(std::ranges::count_if(arguments.subspan(1), exists)));
 }
 
 void key_type(KeyAccess& keys, Arguments arguments, Writer& reply) {
-  reply.simple(keys.get(arguments[1]) ? "string" : "none");
+  if (keys.get(arguments[1])) return reply.simple("string");
+  reply.simple(keys.is_stream(arguments[1]) ? "stream" : "none");
 }
 
 void key_strlen(KeyAccess& keys, Arguments arguments, Writer& reply) {
-  reply.integer(keys.get(arguments[1]).value_or(mesh::KeyValue{}).value.size());
+  reply.integer(keys.get_string(arguments[1]).value_or(mesh::KeyValue{}).value.size());
 }
 
 void key_ttl(KeyAccess& keys, Arguments arguments, Writer& reply) {
   const auto found = keys.get(arguments[1]);
-  if (!found || !found->ttl) return reply.signed_integer(found ? -1 : -2);
+  if (!found) return reply.signed_integer(keys.is_stream(arguments[1]) ? -1 : -2);
+  if (!found->ttl) return reply.signed_integer(-1);
   const auto milliseconds = std::chrono::ceil<std::chrono::milliseconds>(*found->ttl).count();
   reply.signed_integer(is_word(arguments[0], "pttl") ? milliseconds : (milliseconds + 500) / 1000);
 }

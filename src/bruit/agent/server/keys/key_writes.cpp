@@ -56,7 +56,7 @@ mesh::Duration ttl_of(const Expiry& expiry, std::int64_t number, std::string_vie
 
 mesh::Duration positive_ttl_of(const Expiry& expiry, std::string_view text,
                                std::string_view command) {
-  const std::int64_t number = strict_integer_argument(text);
+  const std::int64_t number = integer_argument(text);
   if (number <= 0) refuse_time(command);
   return ttl_of(expiry, number, command);
 }
@@ -73,6 +73,15 @@ void refuse_conditions(std::string_view command, std::string_view word,
     if (!is_word(word, condition)) continue;
     throw UnsupportedWrite(not_atomic_error(fmt::format("{} {}", command, condition)));
   }
+}
+
+// Redis would delete or replace the stream, or give it a time to live.
+void refuse_stream(const KeyAccess& keys, std::string_view name) {
+  if (!keys.is_stream(name) || keys.get(name)) return;
+  throw UnsupportedWrite(
+      fmt::format("ERR '{}' is a stream, and only the retention drops its entries. Read on from "
+                  "its last id, or use another name",
+                  echoed(name)));
 }
 
 // The options of SET or GETEX: at most one way to expire, or else the command's `flag`.
@@ -109,6 +118,7 @@ void key_set(KeyAccess& keys, Arguments arguments, Writer& reply) {
       expiry_options(arguments.subspan(3), "set", "keepttl", {"nx", "xx", "get", "ifeq"});
   std::optional<mesh::Duration> ttl;
   if (expiry != nullptr) ttl = positive_ttl_of(*expiry, time, "set");
+  refuse_stream(keys, arguments[1]);
   if (keeps_ttl) ttl = keys.get(arguments[1]).value_or(mesh::KeyValue{}).ttl;
   ttl == mesh::Duration::zero() ? keys.erase(arguments[1])
                                 : keys.set(arguments[1], arguments[2], ttl);
@@ -117,12 +127,15 @@ void key_set(KeyAccess& keys, Arguments arguments, Writer& reply) {
 
 void key_setex(KeyAccess& keys, Arguments arguments, Writer& reply) {
   const Expiry& expiry = *find_expiry(arguments[0], &Expiry::set_command);
-  keys.set(arguments[1], arguments[3], positive_ttl_of(expiry, arguments[2], expiry.set_command));
+  const mesh::Duration ttl = positive_ttl_of(expiry, arguments[2], expiry.set_command);
+  refuse_stream(keys, arguments[1]);
+  keys.set(arguments[1], arguments[3], ttl);
   reply.simple("OK");
 }
 
 void key_mset(KeyAccess& keys, Arguments arguments, Writer& reply) {
   if (arguments.size() % 2 == 0) throw CommandError(arity_error("mset"));
+  for (std::size_t i = 1; i < arguments.size(); i += 2) refuse_stream(keys, arguments[i]);
   for (std::size_t i = 1; i < arguments.size(); i += 2) {
     keys.set(arguments[i], arguments[i + 1], std::nullopt);
   }
@@ -131,6 +144,7 @@ void key_mset(KeyAccess& keys, Arguments arguments, Writer& reply) {
 
 // The delete of an absent key changes nothing, but its reply waits for the delete that made it so.
 void key_del(KeyAccess& keys, Arguments arguments, Writer& reply) {
+  for (const std::string_view key : arguments.subspan(1)) refuse_stream(keys, key);
   std::size_t deleted = 0;
   for (const std::string_view key : arguments.subspan(1)) {
     if (keys.get(key)) ++deleted;
@@ -146,7 +160,8 @@ void key_expire(KeyAccess& keys, Arguments arguments, Writer& reply) {
     throw CommandError(fmt::format("ERR Unsupported option {}", echoed(arguments[3])));
   }
   const mesh::Duration ttl =
-      ttl_of(expiry, strict_integer_argument(arguments[2]), expiry.expire_command);
+      ttl_of(expiry, integer_argument(arguments[2]), expiry.expire_command);
+  refuse_stream(keys, arguments[1]);
   auto found = keys.get(arguments[1]);
   reply.integer(found ? 1 : 0);
   if (found) touch_or_erase(keys, arguments[1], std::move(*found), ttl);
@@ -163,7 +178,7 @@ void key_persist(KeyAccess& keys, Arguments arguments, Writer& reply) {
 void key_getex(KeyAccess& keys, Arguments arguments, Writer& reply) {
   const auto [expiry, time, persists] =
       expiry_options(arguments.subspan(2), "getex", "persist", {});
-  auto found = keys.get(arguments[1]);
+  auto found = keys.get_string(arguments[1]);
   if (!found) return reply.null_bulk();
   std::optional<mesh::Duration> ttl;
   if (expiry != nullptr) ttl = positive_ttl_of(*expiry, time, "getex");

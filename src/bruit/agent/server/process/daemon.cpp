@@ -26,21 +26,23 @@
 namespace bruit::agent {
 namespace {
 
-void warn_if_public(const std::filesystem::path& file) {
+// A file that cannot be examined gets its error from the attempt to read it.
+void require_private(const std::filesystem::path& file) {
   using std::filesystem::perms;
   std::error_code error;
-  const auto status = std::filesystem::status(file, error);
-  if (error || (status.permissions() & perms::others_read) == perms::none) return;
-  log_event(
-      LogLevel::warning,
-      fmt::format("the secret in {0} is world-readable. Run: chmod o-rwx {0}", file.string()));
+  const perms mode = std::filesystem::status(file, error).permissions();
+  if (error || !std::filesystem::is_regular_file(file, error)) return;
+  if ((mode & (perms::others_read | perms::others_write)) == perms::none) return;
+  throw std::runtime_error(fmt::format(
+      "every user can {0} the secret in {1}, which has mode {2:o}. Run: chmod o-rwx {1}",
+      (mode & perms::others_read) != perms::none ? "read" : "replace", file.string(),
+      static_cast<unsigned>(mode)));
 }
 
 std::vector<std::string> load_passwords(const std::string& path) {
   if (path.empty()) return {};
-  std::vector<std::string> passwords = read_passwords(path);
-  warn_if_public(path);
-  return passwords;
+  require_private(path);
+  return read_passwords(path);
 }
 
 // Raises the limit of open files, and returns how many clients fit beside the peers and the
@@ -65,6 +67,7 @@ class Daemon {
  public:
   // The listeners open first, so that an agent with a wrong setting never joins the cluster.
   explicit Daemon(Config config) : config_(std::move(config)) {
+    require_private(config_.mesh.key_file);
     const std::vector<std::string> passwords = load_passwords(config_.password_file);
     config_.clients_max = fit_clients(config_.clients_max);
     config_.mesh.log = log_event;
@@ -72,7 +75,6 @@ class Daemon {
     mesh_.emplace(mesh::start_on(context_, config_.mesh));
     server_.emplace(context_, *mesh_, config_).set_passwords(passwords);
     metrics_.emplace(*server_);
-    warn_if_public(config_.mesh.key_file);
   }
   Daemon(const Daemon&) = delete;
   Daemon& operator=(const Daemon&) = delete;
@@ -90,7 +92,7 @@ class Daemon {
     context_.run();
     notify_supervisor(context_, "STOPPING=1");
     drain_subscribers(*server_);
-    if (handover_ && handover_->has_failed()) {
+    if (handover_ && handover_->has_given_up()) {
       throw std::runtime_error(
           config_.mesh.data_dir.empty()
               ? "stopped before the handover was confirmed"
@@ -166,7 +168,7 @@ class Daemon {
       }
     };
     attempt("keys", [&] {
-      warn_if_public(config_.mesh.key_file);
+      require_private(config_.mesh.key_file);
       mesh_->reload_keys();
     });
     if (config_.password_file.empty()) return;

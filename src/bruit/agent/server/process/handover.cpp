@@ -46,10 +46,7 @@ std::string describe_remainder(const mesh::Status& status, bool has_timed_out) {
 }  // namespace
 
 Handover::Handover(asio::io_context& context, mesh::Mesh& mesh, const Config& config)
-    : context_(context),
-      mesh_(mesh),
-      timer_(context),
-      is_required_(config.leaves_on_stop || config.handover_timeout) {
+    : context_(context), mesh_(mesh), timer_(context) {
   mesh.async_leave(config.handover_timeout.value_or(default_handover_timeout),
                    [this](bool has_left) {
                      if (context_.stopped()) return;  // The mesh is being destroyed.
@@ -59,7 +56,7 @@ Handover::Handover(asio::io_context& context, mesh::Mesh& mesh, const Config& co
                      log_departure(mesh_, true);
                      context_.stop();
                    });
-  if (!is_required_) watch_progress();
+  if (!config.leaves_on_stop && !config.handover_timeout) watch_progress();
 }
 
 void Handover::give_up() {

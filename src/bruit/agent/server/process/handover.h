@@ -18,8 +18,7 @@ class Handover {
 
   // Logs what is left, unless the handover has ended.
   void give_up();
-  // Whether it has given up, although the operator has asked for a handover.
-  bool has_failed() const { return has_given_up_ && is_required_; }
+  bool has_given_up() const { return has_given_up_; }
 
  private:
   void watch_progress();
@@ -27,7 +26,6 @@ class Handover {
   asio::io_context& context_;
   mesh::Mesh& mesh_;
   asio::steady_timer timer_;
-  bool is_required_;
   bool has_ended_ = false;
   bool has_timed_out_ = false;
   bool has_given_up_ = false;

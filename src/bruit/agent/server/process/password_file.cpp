@@ -12,7 +12,6 @@
 
 #include "bruit/agent/protocol/limits.h"
 #include "bruit/agent/protocol/text.h"
-#include "bruit/agent/server/log.h"
 
 namespace bruit::agent {
 namespace {
@@ -65,22 +64,23 @@ bool looks_blank(std::string_view line) {
   return true;
 }
 
-// The file of the cluster secret has comments, so an operator may write one here too. It must not
-// silently become a password. The only line of a file cannot be meant as a comment.
-void check_for_comments(const std::string& path, const std::vector<std::string>& passwords) {
-  if (passwords.size() == 1) return;
-  for (const std::string& password : passwords) {
-    if (!password.starts_with('#')) continue;
-    if (password.size() == 1 || password[1] == ' ') {
-      refuse_password_file(path,
-                           "has a comment, which would be a valid password. Remove the lines that "
-                           "begin with \"# \"");
-    }
-    log_event(LogLevel::warning,
-              fmt::format("a line of {} begins with #, and is a valid password all the same. "
-                          "Remove that line if it is a comment",
-                          path));
+struct PasswordLine {
+  std::size_t number;
+  std::string_view text;
+};
+
+// The only line of a file cannot be meant as a comment, and may be a generated password.
+std::vector<PasswordLine> password_lines(std::string_view text) {
+  std::vector<PasswordLine> lines;
+  for (std::size_t number = 1; !text.empty(); ++number) {
+    // Files that were joined can have a byte order mark on any line.
+    const std::string_view line = trimmed(without_byte_order_mark(take_password_line(text)));
+    if (!looks_blank(line)) lines.push_back({number, line});
   }
+  if (lines.size() > 1) {
+    std::erase_if(lines, [](const PasswordLine& line) { return line.text.starts_with('#'); });
+  }
+  return lines;
 }
 
 }  // namespace
@@ -88,11 +88,7 @@ void check_for_comments(const std::string& path, const std::vector<std::string>&
 std::vector<std::string> read_passwords(const std::string& path) {
   const std::string text = read_password_text(path);
   std::vector<std::string> passwords;
-  std::string_view rest = text;
-  for (std::size_t number = 1; !rest.empty(); ++number) {
-    // Files that were joined can have a byte order mark on any line.
-    const std::string_view password = trimmed(without_byte_order_mark(take_password_line(rest)));
-    if (looks_blank(password)) continue;
+  for (const auto& [number, password] : password_lines(text)) {
     if (password.size() > password_bytes_max || one_line(password) != password) {
       refuse_password_file(
           path, fmt::format("has an invalid line {}. A password is UTF-8 without control "
@@ -101,8 +97,9 @@ std::vector<std::string> read_passwords(const std::string& path) {
     }
     passwords.emplace_back(password);
   }
-  if (passwords.empty()) refuse_password_file(path, "has no password. Write one on each line");
-  check_for_comments(path, passwords);
+  if (passwords.empty()) {
+    refuse_password_file(path, "has no password. Write one on a line that does not begin with #");
+  }
   return passwords;
 }
 

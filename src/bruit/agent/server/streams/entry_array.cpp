@@ -29,6 +29,21 @@ mesh::Cursor cursor_argument(std::string_view text, std::uint64_t missing_positi
   return {.run = id->run, .position = id->position};
 }
 
+mesh::Cursor id_argument(const mesh::Mesh& mesh, std::string_view text,
+                         std::uint64_t missing_position) {
+  // An agent whose clock is after 2004 has a higher run, and any time in milliseconds or
+  // microseconds is lower. Only a number without a position can be a time in nanoseconds.
+  constexpr std::uint64_t usual_run_min = std::uint64_t{1} << 60;
+  const mesh::Cursor cursor = cursor_argument(text, missing_position);
+  const bool is_time = cursor.run < usual_run_min || text.find('-') == std::string_view::npos;
+  if (!is_time || cursor.run < run_min) return cursor;
+  if (cursor.run >= mesh.start().run && cursor.run <= mesh.end().run) return cursor;
+  throw CommandError(
+      fmt::format("ERR {} is not an id of this agent, and its ids are not times. Pass an id that "
+                  "XADD or a read has returned",
+                  text));
+}
+
 EntryArray::EntryArray(const mesh::Mesh& mesh, std::string_view topic, mesh::ReadOptions options,
                        bool with_origins)
     : topic_(topic), range_(options), with_origins_(with_origins) {

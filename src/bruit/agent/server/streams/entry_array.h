@@ -27,8 +27,13 @@ inline StreamIdText id_text(mesh::Cursor cursor) {
 // Reads "RUN-POSITION", or "RUN" with `missing_position`. Throws CommandError.
 mesh::Cursor cursor_argument(std::string_view text, std::uint64_t missing_position);
 
-// No agent has a run below this, whatever its clock shows (see core::new_run()).
+// No agent has a run below this, whatever its clock shows (see core::new_run()). As a time it is
+// before every entry of Redis too.
 inline constexpr std::uint64_t run_min = std::uint64_t{1} << 20;
+
+// Like cursor_argument(), but also throws for a time, by which Redis would select entries.
+mesh::Cursor id_argument(const mesh::Mesh& mesh, std::string_view text,
+                         std::uint64_t missing_position);
 
 class EntryArray {
  public:

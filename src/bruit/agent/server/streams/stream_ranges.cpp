@@ -12,19 +12,17 @@ namespace bruit::agent {
 namespace {
 
 constexpr mesh::Cursor highest_id{StreamId::part_max, StreamId::part_max};
-// Above every time in milliseconds, and below every run of an agent whose clock is after 1970.
-constexpr std::uint64_t milliseconds_max = std::uint64_t{1} << 52;
 
 struct Bound {
   mesh::Cursor cursor;
   bool is_exclusive = false;
 };
 
-Bound bound_argument(std::string_view text, std::uint64_t missing_position) {
+Bound bound_argument(const mesh::Mesh& mesh, std::string_view text, std::uint64_t missing_position) {
   if (text == "-") return {.cursor = mesh::Cursor::oldest()};
   if (text == "+") return {.cursor = highest_id};
   const bool is_exclusive = text.starts_with('(');
-  return {.cursor = cursor_argument(text.substr(is_exclusive ? 1 : 0), missing_position),
+  return {.cursor = id_argument(mesh, text.substr(is_exclusive ? 1 : 0), missing_position),
           .is_exclusive = is_exclusive};
 }
 
@@ -37,8 +35,8 @@ std::size_t xrange_count(Arguments options) {
   return count;
 }
 
-Bound start_argument(std::string_view text) {
-  const Bound start = bound_argument(text, 0);
+Bound start_argument(const mesh::Mesh& mesh, std::string_view text) {
+  const Bound start = bound_argument(mesh, text, 0);
   if (start.is_exclusive && start.cursor == highest_id) {
     throw CommandError("ERR invalid start ID for the interval");
   }
@@ -46,8 +44,8 @@ Bound start_argument(std::string_view text) {
 }
 
 // Returns the highest id that the range includes.
-mesh::Cursor end_argument(std::string_view text) {
-  const auto [end, is_exclusive] = bound_argument(text, StreamId::part_max);
+mesh::Cursor end_argument(const mesh::Mesh& mesh, std::string_view text) {
+  const auto [end, is_exclusive] = bound_argument(mesh, text, StreamId::part_max);
   if (!is_exclusive) return end;
   if (end == mesh::Cursor::oldest()) throw CommandError("ERR invalid end ID for the interval");
   if (end.position == 0) return {.run = end.run - 1, .position = StreamId::part_max};
@@ -55,11 +53,10 @@ mesh::Cursor end_argument(std::string_view text) {
 }
 
 // A start may be a reader's cursor or the id that follows it, and must then yield a gap if it is
-// not from this log. A small number or a time is no cursor, and is simply below every id.
-mesh::Cursor cursor_before(const mesh::Mesh& mesh, Bound start) {
+// not from this log. A small number is no cursor, and is simply below every id.
+mesh::Cursor cursor_before(Bound start) {
   const auto [run, position] = start.cursor;
-  const bool is_time = !start.is_exclusive && position == 0 && run < milliseconds_max;
-  if (run < run_min || (is_time && run < mesh.start().run)) return mesh::Cursor::oldest();
+  if (run < run_min) return mesh::Cursor::oldest();
   return {.run = run, .position = start.is_exclusive || position == 0 ? position : position - 1};
 }
 
@@ -70,16 +67,17 @@ std::size_t visible_length(Server& server, Session& session, std::string_view to
 
 void reply_with_range(Server& server, Session& session, Arguments arguments, bool is_reversed) {
   const std::string_view topic = topic_argument(arguments[1]);
-  const Bound start = start_argument(arguments[is_reversed ? 3 : 2]);
-  const mesh::Cursor end = end_argument(arguments[is_reversed ? 2 : 3]);
+  const mesh::Mesh& mesh = server.mesh();
+  const Bound start = start_argument(mesh, arguments[is_reversed ? 3 : 2]);
+  const mesh::Cursor end = end_argument(mesh, arguments[is_reversed ? 2 : 3]);
   const std::size_t count = xrange_count(arguments.subspan(4));
+  refuse_key_as_stream(server, session, topic);
   // Redis gives a null reply only if the stream exists.
   if (count == 0 && visible_length(server, session, topic) > 0) return session.reply().null_array();
-  const mesh::Mesh& mesh = server.mesh();
   if (count == 0 || start.cursor > end || (!start.is_exclusive && start.cursor > mesh.end())) {
     return session.reply().array(0);
   }
-  const mesh::ReadOptions range{.after = cursor_before(mesh, start),
+  const mesh::ReadOptions range{.after = cursor_before(start),
                                 .limit = count,
                                 .space = session.state().database,
                                 .until = std::min(end, session.state().visible_end),
@@ -90,7 +88,9 @@ void reply_with_range(Server& server, Session& session, Arguments arguments, boo
 }  // namespace
 
 void run_xlen(Server& server, Session& session, Arguments arguments) {
-  session.reply().integer(visible_length(server, session, topic_argument(arguments[1])));
+  const std::string_view topic = topic_argument(arguments[1]);
+  refuse_key_as_stream(server, session, topic);
+  session.reply().integer(visible_length(server, session, topic));
 }
 
 void run_xrange(Server& server, Session& session, Arguments arguments) {

@@ -14,15 +14,16 @@ namespace {
 constexpr std::size_t from_now_topics_max = 4096;
 constexpr std::chrono::milliseconds block_max = std::chrono::hours(24 * 365 * 10);
 
-// Programs start a stream at "0", "0-1" or "1" to read all of it.
-mesh::Cursor after_argument(std::string_view text) {
-  const mesh::Cursor after = cursor_argument(text, 0);
-  const bool is_lowest = after.run == 0 || (after.run < run_min && after.position == 0);
-  return is_lowest ? mesh::Cursor::oldest() : after;
+// Programs start a stream at "0", "0-1" or "1" to read all of it. The id of an extended read is
+// never a time, so any that the agent does not know yields a gap.
+mesh::Cursor after_argument(const mesh::Mesh& mesh, std::string_view text, bool is_extended) {
+  const mesh::Cursor after = is_extended ? cursor_argument(text, 0) : id_argument(mesh, text, 0);
+  const bool may_be_cursor = is_extended && after.run > 0 && after.position > 0;
+  return after.run < run_min && !may_be_cursor ? mesh::Cursor::oldest() : after;
 }
 
 std::chrono::milliseconds block_argument(std::string_view text) {
-  const auto time = to_integer<std::int64_t>(text);
+  const auto time = parse_integer_argument(text);
   if (!time) throw CommandError("ERR timeout is not an integer or out of range");
   if (*time < 0) throw CommandError("ERR timeout is negative");
   return std::min(std::chrono::milliseconds(*time), block_max);
@@ -54,8 +55,9 @@ Arguments parse_xread_options(Arguments rest, ReadRequest& request) {
 // "$" stands for `start` while the client resumes and has not read entries of the topic from there,
 // and else for `end`. A client that always sends "$" would otherwise spin on the messages of
 // --restart-window. `start` is empty after the window.
-ReadRequest parse_xread(Arguments arguments, ClientState& state, std::optional<mesh::Cursor> start,
-                        mesh::Cursor end) {
+ReadRequest parse_xread(Server& server, Session& session, Arguments arguments,
+                        std::optional<mesh::Cursor> start, mesh::Cursor end) {
+  ClientState& state = session.state();
   const StreamReader& reader = state.reader;
   ReadRequest request;
   const Arguments rest = parse_xread_options(arguments.subspan(1), request);
@@ -67,11 +69,13 @@ ReadRequest parse_xread(Arguments arguments, ClientState& state, std::optional<m
   for (std::size_t index = 0; index < rest.size() / 2; ++index) {
     const std::string_view topic = topic_argument(rest[index]);
     const std::string_view id = rest[rest.size() / 2 + index];
+    if (!request.is_extended) refuse_key_as_stream(server, session, topic);
     const auto last = reader.from_now.find(topic);
     const bool resumes = id == "$" && start && last == reader.from_now.end() &&
                          state.resumption.admit(Resumption::Kind::stream, topic);
     const mesh::Cursor now = resumes ? start.value_or(end) : end;
-    const mesh::Cursor after = id == "$" ? now : after_argument(id);
+    const mesh::Cursor after =
+        id == "$" ? now : after_argument(server.mesh(), id, request.is_extended);
     const bool is_from_now = id == "$" || (last != reader.from_now.end() && last->second == after);
     request.streams.push_back({.topic = std::string(topic),
                                .after = after,
@@ -110,10 +114,10 @@ void Streams::xread(Session& session, Arguments arguments) {
   ClientState& state = session.state();
   const mesh::Cursor end = std::min(server_.mesh().end(), state.visible_end);
   std::optional<mesh::Cursor> start;
-  if (server_.mesh().is_in_restart_window()) {
+  if (server_.has_window_for_streams() && server_.mesh().is_in_restart_window()) {
     start = std::min(server_.mesh().subscription_start(), end);
   }
-  ReadRequest request = parse_xread(arguments, state, start, end);
+  ReadRequest request = parse_xread(server_, session, arguments, start, end);
   const bool may_block = request.block && !state.is_executing;
   if (!try_reply(session, request, !may_block)) block(session, std::move(request));
 }
@@ -137,7 +141,7 @@ bool Streams::try_reply(Session& session, ReadRequest& request, bool is_final) {
       if (state.reader.from_now.size() >= from_now_topics_max) state.reader.from_now.clear();
       state.reader.from_now[stream.topic] = entries.extent().last;
     }
-    if (stream.lacks_id && entries.size() > 0) {
+    if (stream.lacks_id && entries.size() > 0 && server_.has_window_for_streams()) {
       range.until = entries.extent().last;
       state.pushes.add_read(stream.topic, range);
     }

@@ -5,12 +5,11 @@
 // already received that part of the log, and must not get it again.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "bruit/agent/server/topic_map.h"
+#include "bruit/agent/server/subscribers/subscribed_names.h"
 #include "bruit/mesh/mesh.h"
 
 namespace bruit::agent {
@@ -24,14 +23,15 @@ class Replay {
 
   // Whether only the new subscriptions read this place of the log.
   bool covers(mesh::Cursor cursor) const { return cursor <= until_; }
+  mesh::Cursor until() const { return until_; }
+  const SubscribedNames& names() const { return names_; }
   // Whether a subscription that matches `value` has already received it. `pattern` is null for a
   // subscription to the topic itself.
   bool repeats(const mesh::Value& value, const std::string* pattern) const;
 
  private:
-  mesh::Cursor until_;                      // the older subscriptions have received this much
-  std::map<mesh::Space, TopicSet> topics_;  // of the new subscriptions
-  TopicSet patterns_;                       // likewise
+  mesh::Cursor until_;     // the older subscriptions have received this much
+  SubscribedNames names_;  // of the new subscriptions
 };
 
 }  // namespace bruit::agent

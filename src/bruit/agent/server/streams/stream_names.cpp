@@ -1,0 +1,60 @@
+#include "bruit/agent/server/streams/stream_names.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "bruit/agent/protocol/fields.h"
+#include "bruit/agent/server/server.h"
+#include "bruit/agent/server/session.h"
+
+namespace bruit::agent {
+
+bool AddedStreams::prepare(std::size_t pending_log_calls) {
+  if (names_.empty()) return true;
+  if (pending_log_calls == 0) names_.clear();
+  return std::ranges::all_of(
+      names_, [](const auto& entry) { return entry.second.size() <= 2 * pending_publishes_max; });
+}
+
+const TopicSet* AddedStreams::of(mesh::Space database) const {
+  const auto found = names_.find(database);
+  return found != names_.end() ? &found->second : nullptr;
+}
+
+bool AddedStreams::contains(mesh::Space database, std::string_view name) const {
+  const TopicSet* names = of(database);
+  return names != nullptr && names->contains(name);
+}
+
+bool is_retained_stream(const mesh::Mesh& mesh, mesh::Space database, std::string_view name) {
+  constexpr std::size_t examined_max = 8;
+  if (!is_topic(name) || mesh.length(name, database) == 0) return false;
+  if (database != channel_space) return true;
+  bool has_entry = false;
+  mesh.read(name, {.limit = examined_max, .is_reversed = true},
+            [&](const mesh::Value& value) { has_entry = has_entry || is_entry(value.bytes); }, {});
+  return has_entry;
+}
+
+std::optional<std::string> find_stream(const mesh::Mesh& mesh, const AddedStreams& added,
+                                       mesh::Space database) {
+  if (const TopicSet* names = added.of(database)) return *names->begin();
+  std::vector<std::string> topics;
+  mesh.list_topics({}, database, [&](std::string_view topic) {
+    topics.emplace_back(topic);
+    return true;
+  });
+  const auto found = std::ranges::find_if(
+      topics, [&](const std::string& topic) { return is_retained_stream(mesh, database, topic); });
+  return found != topics.end() ? std::optional(*found) : std::nullopt;
+}
+
+// A read that has waited for the client's writes could see a key that the client sets only later.
+void refuse_key_as_stream(Server& server, Session& session, std::string_view name) {
+  const mesh::Mesh& mesh = server.mesh();
+  const ClientState& state = session.state();
+  if (state.is_executing || !mesh.has_all_keys() || mesh.length(name, state.database) > 0) return;
+  if (mesh.get(name, {.space = state.database})) throw CommandError(wrong_type_error);
+}
+
+}  // namespace bruit::agent
