@@ -47,7 +47,7 @@ TEST(ArgumentCheck, RejectsALongFlagWithOneDash) {
 
 TEST(ArgumentCheck, AcceptsShortFlagsWithAttachedValues) {
   BruitCommand command("test", {"-wbroadcast", "-nnode1", "-nnode2", "--time-limit", "2", "--name",
-                                "-nemesis", "--no-report"});
+                                "-nemesis", "--no-report", "--strategy", "rounds"});
   EXPECT_THAT(command.finish().err, Not(HasSubstr("dash")));
   EXPECT_EQ(command.results().at_pointer("/test/node-count"), 2);
 }

@@ -17,7 +17,7 @@ using testing::HasSubstr;
 
 TEST(VirtualTest, WithoutAProgramTestsAStrategyAtOnceAndStoresTheSameFiles) {
   // In real time, an hour of load would exceed the deadline of finish().
-  BruitCommand test("test", {"--node-count", "5", "--time-limit", "1h", "--rate", "0.25",
+  BruitCommand test("test", {"--strategy", "rounds", "--node-count", "5", "--time-limit", "1h", "--rate", "0.25",
                              "--strategy", "tree", "--seed", "7"});
   const Finished finished = test.finish();
   EXPECT_EQ(finished.code, 0) << finished.err;
@@ -33,7 +33,7 @@ TEST(VirtualTest, WithoutAProgramTestsAStrategyAtOnceAndStoresTheSameFiles) {
 }
 
 TEST(VirtualTest, ABrokenInvariantIsAnInvalidTest) {
-  BruitCommand test("test", {"--node-count", "5", "--time-limit", "20", "--strategy", "flood",
+  BruitCommand test("test", {"--strategy", "rounds", "--node-count", "5", "--time-limit", "20", "--strategy", "flood",
                              "--nemesis", "partition", "--rate", "50", "--seed", "2"});
   const Finished finished = test.finish();
   EXPECT_EQ(finished.code, 1) << finished.err;
@@ -41,7 +41,7 @@ TEST(VirtualTest, ABrokenInvariantIsAnInvalidTest) {
 }
 
 TEST(VirtualTest, DoesNotCallAValueLostBeforeItsBudgetIsOver) {
-  BruitCommand test("test", {"--node-count", "5", "--time-limit", "20", "--latency", "100",
+  BruitCommand test("test", {"--strategy", "rounds", "--node-count", "5", "--time-limit", "20", "--latency", "100",
                              "--max-latency", "60s", "--median-latency", "60s"});
   EXPECT_EQ(test.finish().code, 0) << test.file("results.edn");
   BruitCommand hunt("hunt", {"--strategy", "rounds", "--max-latency", "30s", "--median-latency",
@@ -52,7 +52,7 @@ TEST(VirtualTest, DoesNotCallAValueLostBeforeItsBudgetIsOver) {
 
 TEST(VirtualTest, RefusesWhatNeedsAProgram) {
   EXPECT_EQ(BruitCommand("test", {"--", "--verbose"}).finish().code, 254);
-  EXPECT_EQ(BruitCommand("test", {"-w", "echo"}).finish().code, 254);
+  EXPECT_EQ(BruitCommand("test", {"--strategy", "rounds", "-w", "echo"}).finish().code, 254);
   EXPECT_EQ(BruitCommand("test", {"--strategy", "no-such"}).finish().code, 254);
 }
 
@@ -61,15 +61,15 @@ TEST(VirtualTest, HasTheDisksThatAreBrokenOrRefuses) {
   const std::string schedule = (folder.path() / "schedule").string();
   for (const char* fault : {"1s wipe n1", "1s disk n1 full"}) {
     std::ofstream(schedule) << "scenario 1\n" << fault << "\n";
-    const Finished without = BruitCommand("test", {"--schedule", schedule}).finish();
+    const Finished without = BruitCommand("test", {"--strategy", "rounds", "--schedule", schedule}).finish();
     EXPECT_EQ(without.code, 254) << fault;
     EXPECT_THAT(without.err,
                 HasSubstr("--schedule: disk and wipe faults need nodes with journals"));
     const Finished with =
-        BruitCommand("test", {"--time-limit", "5", "--schedule", schedule, "--journal"}).finish();
+        BruitCommand("test", {"--strategy", "rounds", "--time-limit", "5", "--schedule", schedule, "--journal"}).finish();
     EXPECT_EQ(with.code, 0) << with.err;
   }
-  EXPECT_EQ(BruitCommand("test", {"--faults", "disk"}).finish().code, 254);
+  EXPECT_EQ(BruitCommand("test", {"--strategy", "rounds", "--faults", "disk"}).finish().code, 254);
 }
 
 TEST(VirtualTest, SaysThatItTookTheDisksOfWhoeverWasAsked) {
@@ -77,7 +77,7 @@ TEST(VirtualTest, SaysThatItTookTheDisksOfWhoeverWasAsked) {
   const auto schedule = folder.path() / "full.txt";
   std::ofstream(schedule) << "scenario 1\n0s disk n0 full\n0s disk n1 full\n";
   const Finished finished =
-      BruitCommand("test", {"--node-count", "2", "--time-limit", "5", "--rate", "20", "--journal",
+      BruitCommand("test", {"--strategy", "rounds", "--node-count", "2", "--time-limit", "5", "--rate", "20", "--journal",
                             "--schedule", schedule.string()})
           .finish();
   EXPECT_THAT(finished.err,
@@ -86,7 +86,7 @@ TEST(VirtualTest, SaysThatItTookTheDisksOfWhoeverWasAsked) {
 
 TEST(VirtualTest, WaitsForValuesThatMayTakeLong) {
   const std::vector<std::string> patient{"--max-latency", "1min", "--median-latency", "1min"};
-  std::vector<std::string> words{"--time-limit", "20"};
+  std::vector<std::string> words{"--strategy", "rounds", "--time-limit", "20"};
   words.insert(words.end(), patient.begin(), patient.end());
   const Finished test = BruitCommand("test", words).finish();
   EXPECT_EQ(test.code, 0) << test.err;
@@ -119,7 +119,7 @@ TEST(Values, ThatAreEmptyAreRefused) {
     EXPECT_THAT(finished.err, HasSubstr(": is empty; give it a value, or omit it"))
         << testing::PrintToString(words);
   }
-  EXPECT_EQ(BruitCommand("test", {"--time-limit", "1", "--name", ""}).finish().code, 0);
+  EXPECT_EQ(BruitCommand("test", {"--strategy", "rounds", "--time-limit", "1", "--name", ""}).finish().code, 0);
 }
 
 TEST(Commands, AlsoSayWhichFlagWasMeant) {

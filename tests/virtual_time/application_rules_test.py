@@ -42,12 +42,6 @@ class Versions(ApplicationCase):
         self.run_application()
         self.assertIn("7 test files shell version", self.output())
 
-    def test_a_test_of_a_strategy_ends_by_naming_the_untested_application(self):
-        self.write()
-        ended = subprocess.run([BRUIT, "test", "--time-limit", "1", "--seed", "1", "--no-report"], cwd=self.directory,
-                               text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=True)
-        self.assertRegex(ended.stdout.splitlines()[-1], "strategy rounds, and not .*bruit test --app bruit.toml")
-
 
 class Exits(ApplicationCase):
     dying = "sleep 2; echo error: exit number $(date +%S); exit 3"

@@ -54,7 +54,8 @@ class Reports(SummaryCase):
         store = f"mkdir $BRUIT_DIR/started || sleep 12; {SMALL} store"
         services = {"api": f"{RETRYING} 0.5 exit", "store": store, "worker": f"{RETRYING} 0.5 0.01"}
         steps = {"load": f"sleep 0.5; {SMALL} list store 2> /dev/null || {{ echo error: the load has failed; false; }}",
-                 "check": "mkdir $BRUIT_DIR/tried 2> /dev/null || exit 0; echo a note is lost; false"}
+                 "check": "[ $(date +%s) -lt $(($(cat $BRUIT_DIR/loaded) + 5)) ] || exit 0; echo a note is lost; false"}
+        steps["load"] = f"trap 'date +%s > $BRUIT_DIR/loaded' EXIT; {steps['load']}"
         # No process has an id above 2 ** 22.
         self.write(services, setup="cat lines > $ANTITHESIS_SDK_LOCAL_OUTPUT; kill 4194305; sleep 1", **steps)
         hunt = self.hunt("--tests", 12, "--junit", "junit.xml", "--shard", "0/1")

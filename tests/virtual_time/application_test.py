@@ -53,12 +53,6 @@ class Steps(ApplicationCase):
                    check=f"{SMALL} ask store a; ! grep corrupt $BRUIT_DIR/words")
         self.run_application(*self.faults("0.1s cut client <-> store", "30s heal client <-> store"), status=1)
 
-    def test_one_pass_of_the_check_suffices(self):
-        self.write(load="true", check="test -e $BRUIT_DIR/tried || { touch $BRUIT_DIR/tried; false; }")
-        run = self.run_application()
-        self.assertIn("attempt 2, 10s after", findings_of(run, "note")["check-repeated"])
-        self.assertEqual(len(run.results["application"]["checks"]), 2)
-
     def test_without_a_load_the_check_serves_as_both(self):
         self.write(check="echo tested")
         self.run_application()

@@ -39,14 +39,6 @@ class KnownFailures(CommandCase):
         for name in "left", "right":
             self.assertIn(f"`test -s {name}`", said)
 
-    def test_a_finding_without_an_identity_is_refused_with_the_remedy(self):
-        self.write_two_bugs()
-        finding = Path(self.hunt("--kinds", "kill", status=1).results["finding"])
-        lines = finding.read_text().replace("# finding: 3", "# finding: 2").splitlines(keepends=True)
-        finding.write_text("".join(line for line in lines if not line.startswith("# identity:")))
-        self.bruit("replay", finding, status=1)
-        self.assertIn("bruit replay", self.hunt("--ignore", finding, status=254).said)
-
 
 class FullDisks(CommandCase):
     def test_one_failed_call_and_a_disk_that_stays_full_are_both_tried(self):

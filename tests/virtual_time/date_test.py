@@ -82,7 +82,7 @@ class Forms(DateCase):
                     self.assertIn(f'--date: "{date}" {why}', self.run_at(date, status=254).said)
 
     def test_it_needs_a_program_in_virtual_time(self):
-        self.assertIn("--date", self.bruit("test", "-w", "broadcast", "--date", "2027-03-01", status=254).said)
+        self.assertIn("--date", self.bruit("test", "--strategy", "rounds", "--date", "2027-03-01", status=254).said)
         self.assertIn("--date", self.hunt("--date", "2027-03-01", "--real-time", status=254).said)
 
 

@@ -26,11 +26,11 @@ class InitCase(ProjectCase):
         self.put(name, textwrap.dedent(text))
         return self.init(**options)
 
-    def run_services(self):
+    def run_services(self, **options):
         file = self.directory / "bruit.toml"
         lines = ['check = "true"' if line.startswith("check = ") else line for line in file.read_text().split("\n")]
         file.write_text("\n".join(lines))
-        return self.bruit("test", "--seed", 1)
+        return self.bruit("test", "--seed", 1, **options)
 
 
 class Templates(InitCase):
@@ -55,18 +55,18 @@ class Procfiles(InitCase):
     def test_processes_get_their_ports_and_the_variables_of_dot_env(self):
         self.put(".env", "# comment\nexport A=1 # one\nB='$A'\nC=\"two\\nlines $A\"\n")
         self.put("manage.py")
-        file = self.convert("release: echo migrated\n\n# comment\nweb: python3 -m http.server $PORT\n"
+        file = self.convert("release: echo migrated $A $B $C\n\n# comment\nweb: python3 -m http.server $PORT\n"
                             "worker: no-such-program; sleep 1d\n", "Procfile")
-        self.assertEqual(file["environment"], {"A": "1", "B": "$A", "C": "two\nlines 1"})
+        self.assertEqual(file["environment"], dict.fromkeys("ABC", {"env-file": ".env"}))
         self.assertEqual(file["services"], {"web": {"command": "python3 -m http.server $PORT", "ports": [5000],
                                                     "depends-on": ["release"], "environment": {"PORT": "5000"}},
-                                            "release": {"command": "echo migrated", "once": True},
+                                            "release": {"command": "echo migrated $A $B $C", "once": True},
                                             "worker": {"command": "no-such-program; sleep 1d",
                                                        "depends-on": ["release"]}})
         self.assertEqual(file["check"], "python3 manage.py test")
         self.assertIn("which this machine lacks: no-such-program\n", self.said)
         self.run_services()
-        self.assertIn("migrated", self.output("release"))
+        self.assertIn("migrated 1 $A two lines 1", self.output("release"))
 
     def test_a_port_in_a_command_is_published_and_a_missing_server_is_named(self):
         self.put(".env", "CACHE=redis://localhost:6380/0\nDATABASE_URL=postgres://localhost/app\n")
@@ -109,9 +109,11 @@ class ComposeFiles(InitCase):
             "api": {"command": "exec sleep 1d", "ports": [80, "8080:81", 82, "90:100", "91:101", "6:5", 7],
                     "replicas": 2,
                     "aliases": ["api", "my_api", "api.internal"],
-                    "environment": {"A": "1", "B": "true", "C": "file-default--$x-shell", "LISTED": "filed"}},
+                    "environment": {"A": "1", "B": "true", "LISTED": {"env-file": "app.env"}, "C": {
+                        "expand": "${FROM_FILE}-${EMPTY:-default}-${EMPTY-kept}-$$x-${NONE:-${OVERRIDDEN}}"}}},
             "app-2nd-worker": {"command": "exec sleep 1d", "aliases": ["2nd.worker"],
-                               "environment": {"D": "a=b", "FROM_FILE": "file", "E": ""}}})
+                               "environment": {"D": "a=b", "FROM_FILE": {"expand": "${FROM_FILE}"},
+                                               "E": {"expand": "${MISSING-}"}}}})
         self.assertIn("The variable MISSING, which is not set", self.said)
         self.assertEqual((self.directory / "bruit.toml").read_text().count("\n# restart = true  #"), 1)
 
@@ -187,7 +189,7 @@ CMD exit 1
               test: {command: [echo, tested], profiles: [test]}
             """)
         self.assertEqual(list(file["services"]), ["migrate", "app"])
-        self.assertRegex(self.said, "migrate is a job.*\n.*test is the `check`. That command has your real files")
+        self.assertRegex(self.said, "migrate is a job.*\n.*test is the `check`")
         self.bruit("test", "--seed", 1)
         self.assertEqual((self.said_by("migrate"), self.said_by("test")), (["migrated"], ["tested"] * 2))
 

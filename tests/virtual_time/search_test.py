@@ -149,7 +149,8 @@ class Interrupts(Search):
         self.assertFalse((self.directory / "store").exists())
 
     def test_an_interrupt_between_two_tests_leaves_no_clean_report(self):
-        for command in (["test", "--test-count", 1000, "--time-limit", 5], ["challenge", "all", "--sim"]):
+        for command in (["test", "--strategy", "rounds", "--test-count", 1000, "--time-limit", 5],
+                        ["challenge", "all", "--sim"]):
             with self.subTest(command), subprocess.Popen(
                     [BRUIT, *map(str, command), "--store", command[0], "--junit", "result.xml"], cwd=self.directory,
                     stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as tests:

@@ -7,7 +7,6 @@ import shutil
 import subprocess
 import termios
 from unittest import mock
-from xml.etree import ElementTree
 
 from harness import BRUIT, SYS_PERSONALITY, SYS_PTRACE, SYS_UNSHARE, Case, refusing
 from project_case import NOBODY
@@ -84,18 +83,14 @@ class Terminal(Case):
             self.piped(*words).stdout,
             r"(?s)\nfound a failure, examining it: lost value.*\nFound a failure after .*\nReport: /\S+\n$")
 
-    def test_a_test_of_a_built_in_strategy_says_so_last_and_in_junit(self):
+    def test_a_command_without_a_subject_names_the_remedy(self):
         (self.directory / "project/tests").mkdir(parents=True)
         (self.directory / "project/bruit.toml").write_text(FAILING_APPLICATION)
-        for place, advice in (".", "--bin PROGRAM"), ("project/tests", "`bruit test --app ../bruit.toml`"):
-            ended = self.piped("test", "--seed", "1", "--time-limit", "2", "--no-report", "--junit", "t.xml", cwd=place)
-            self.assertEqual(ended.returncode, 0)
-            self.assertRegex(ended.stdout.splitlines()[-1], f"only the built-in strategy rounds.*{advice}")
-            case = ElementTree.parse(self.directory / place / "t.xml").find(".//testcase")
-            self.assertIn("built-in strategy rounds", case.get("name"))
-            self.assertIn(advice, case.findtext("system-out"))
-        self.assertIn("`bruit init`", self.piped("hunt").stdout)
-        self.assertIn("Did you mean --app ../bruit.toml?", self.piped("hunt", cwd="project/tests").stdout)
+        for command in "test", "hunt":
+            self.assertIn("`bruit init`", self.piped(command).stdout)
+            ended = self.piped(command, cwd="project/tests")
+            self.assertEqual(ended.returncode, 254)
+            self.assertIn("Did you mean --app ../bruit.toml?", ended.stdout)
         self.assertIn("did you mean --app other.toml?", self.piped("test", "other.toml", cwd="project").stdout)
 
     def test_the_manual_page_has_every_key_of_an_application(self):
@@ -109,7 +104,7 @@ class Terminal(Case):
     def test_only_a_new_store_ignores_itself(self):
         (self.directory / "old").mkdir()
         for store in "new", "old":
-            self.piped("test", "--time-limit", "1", "--no-report", "--store", store)
+            self.piped("test", "--strategy", "rounds", "--time-limit", "1", "--no-report", "--store", store)
         self.piped(*"hunt --strategy flood --seed 1 --tests 10 --kinds cut --shrink-tests 0 --store found".split())
         for store in "new", "found":
             self.assertIn("*", (self.directory / store / ".gitignore").read_text().splitlines())

@@ -10,6 +10,7 @@
 
 #include "bruit/application/file/application_file.h"
 #include "bruit/cli/flags/fault_names.h"
+#include "bruit/cli/hints/stray_argument.h"
 #include "bruit/core/duration.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/faults/scenario_text.h"
@@ -135,6 +136,19 @@ bool select_usual_application(CLI::App& command, std::string& file) {
   file = application::usual_application_file;
   command.get_option("--app")->add_result(file);
   return true;
+}
+
+void refuse_missing_subject(bool names_other) {
+  constexpr std::string_view of_nodes =
+      "Name your node with --bin PROGRAM, or test a built-in strategy with --strategy rounds.";
+  if (names_other)
+    throw CLI::ValidationError(fmt::format("There is nothing to test. {}", of_nodes));
+  const std::string above = nearest_application_file();
+  throw CLI::ValidationError(
+      fmt::format("This directory has no bruit.toml, so there is nothing to test. {} {}",
+                  above.empty() ? "To describe your application, run `bruit init`."
+                                : "Did you mean --app " + above + "?",
+                  of_nodes));
 }
 
 void expect_only_flags_of_applications(const CLI::App& command,

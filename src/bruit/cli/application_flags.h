@@ -19,6 +19,9 @@ CLI::Option* add_application_option(CLI::App& command, std::string& file,
 // Returns whether it has one.
 bool select_usual_application(CLI::App& command, std::string& file);
 
+// `names_other`: a flag of nodes was given, so a bruit.toml would not help.
+[[noreturn]] void refuse_missing_subject(bool names_other);
+
 // The file of an application replaces the workload, the cluster and the clients. So every flag of
 // `command` that was given must be among `allowed`.
 void expect_only_flags_of_applications(const CLI::App& command,

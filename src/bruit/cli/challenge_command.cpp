@@ -365,6 +365,7 @@ void add_challenge_command(CLI::App& app, int& exit_code) {
   state->faults.use_nemesis_of(*command);
   add_store_option(*command, state->store);
   state->flags.add_presentation_to(*command);
+  state->flags.add_completeness_to(*command);
   add_recording_flags(*command, state->recording);
   command->add_option("arguments", state->arguments,
                       "Pass these arguments to the node program or strategy");

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
+#include "bruit/cli/flags/complete_flags.h"
 #include "bruit/cli/flags/every_option.h"
 #include "bruit/cli/flags/help_guide.h"
 #include "bruit/cli/flags/recording_flags.h"
@@ -226,6 +227,7 @@ int parse_and_run(int argc, char** argv) {
 
 int run_command_line(int argc, char** argv) {
   platform::set_invocation_name(argv[0]);
+  if (argc > 0) set_default_completeness(argv[0]);
   open_missing_streams();
   return after_printing(parse_and_run(argc, argv));
 }

@@ -12,6 +12,7 @@
 
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/recording_flags.h"
+#include "bruit/cli/hunt/finding_replay.h"
 #include "bruit/cli/hunt/hunt_conclusion.h"
 #include "bruit/cli/hunt/hunt_folder.h"
 #include "bruit/cli/hunt/hunt_merge.h"
@@ -43,6 +44,13 @@ struct HuntCommand {
   int run() {
     std::FILE* const out = check_outputs({{"--json", json_file}, {"--junit", junit_file}});
     setup.read_subject();
+    if (const auto& older = setup.older_ignored_findings(); !older.empty()) {
+      setup.ignore_too(learn_identities_to_ignore(older, {.subject = setup.subject(),
+                                                          .subject_words = setup.subject_words(),
+                                                          .jobs = 1,
+                                                          .date = {},
+                                                          .store = store}));
+    }
     workbench::HuntPlan plan = setup.make_plan();
     shard.choose(setup, plan);
     const std::optional<std::string> obstacle = setup.choose_time(plan);

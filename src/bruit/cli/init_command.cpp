@@ -111,10 +111,6 @@ std::string describe_draft(const application::ApplicationDraft& draft, const std
     text += fmt::format("\nInstall these programs, which this machine lacks: {}\n",
                         fmt::join(draft.missing_programs, ", "));
   }
-  if (std::error_code ignored;
-      !names.empty() && std::filesystem::is_regular_file(draft.directory / ".env", ignored)) {
-    text += "\nThe file may have secrets from .env. Read it before you commit it.\n";
-  }
   text += describe_images(draft, source);
   const std::string guess = guess_check(draft);
   const std::string first =

@@ -96,7 +96,7 @@ TEST(FaultNames, ATestThatEndsBeforeItsFaultSaysSo) {
   const auto notes_with = [](const std::string& interval) {
     const TemporaryFolder store;
     return run_bruit({"test", "--time-limit", "2", "--seed", "1", "--faults", "oneway,pause",
-                      "--nemesis-interval", interval, "--no-report", "--store",
+                      "--nemesis-interval", interval, "--no-report", "--strategy", "rounds", "--store",
                       store.path().string()})
         .err;
   };

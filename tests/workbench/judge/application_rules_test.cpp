@@ -116,6 +116,10 @@ TEST(ApplicationSteps, ACheckThatDidNotRunProvesNothing) {
 TEST(ApplicationSteps, AFailedAttemptIsQuotedAndCanFailTheTest) {
   Judged test;
   test.record.checks = {failed(20s, "3 notes are lost"), passed(30s)};
+  EXPECT_THAT(test.doubts(), ElementsAre(Pair("check-repeated", HasSubstr("control ended"))));
+  test.record.control_check = failed(30s, "2 notes are lost");
+  EXPECT_THAT(test.doubts(), ElementsAre(Pair("check-repeated", HasSubstr("2 notes are lost"))));
+  test.record.control_check = passed(30s);
   EXPECT_THAT(test.notes(), ElementsAre(Pair("check-repeated",
                                              ContainsRegex("attempt 2, 10s after.*3 notes are"))));
   test.policy.fails_on = {"check-repeated"};

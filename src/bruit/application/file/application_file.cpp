@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
-#include <fstream>
 #include <sstream>
 #include <stdexcept>
 #include <utility>
 
 #include "bruit/application/file/application_directories.h"
 #include "bruit/application/file/application_keys.h"
+#include "bruit/application/file/reference_resolver.h"
 #include "bruit/application/file/service_reader.h"
 #include "bruit/application/file/toml_values.h"
 #include "bruit/application/images/images.h"
@@ -44,7 +44,8 @@ ApplicationRules rules_of_version(std::int64_t version) {
 
 class ApplicationParser {
  public:
-  explicit ApplicationParser(std::string_view text) : text_(text) {}
+  ApplicationParser(std::string_view text, ReferenceResolver* resolver)
+      : text_(text), values_(text, resolver) {}
 
   Application parse() && {
     const toml::table file = parse_toml(text_);
@@ -223,28 +224,19 @@ class ApplicationParser {
   }
 
   std::string_view text_;
-  TextValues values_{text_};
+  TextValues values_;
   Application application_;
   ServiceReader services_{values_, application_};
 };
 
 }  // namespace
 
-Application parse_application(std::string_view text) { return ApplicationParser(text).parse(); }
+Application parse_application(std::string_view text) {
+  return ApplicationParser(text, nullptr).parse();
+}
 
 bool is_key_of_application(std::string_view name) {
   return std::ranges::count(keys_of_application(), name) > 0;
-}
-
-// An error in the rest of the file must not make it count as one of release 0.7.
-bool usual_application_names_version() {
-  std::ifstream file(usual_application_file);
-  for (std::string line; std::getline(file, line);) {
-    std::erase_if(line, [](char c) { return c <= ' ' || c > '~'; });  // also a byte order mark
-    if (line.starts_with('[')) break;
-    if (line.starts_with("version=")) return true;
-  }
-  return false;
 }
 
 Application read_application(const std::string& path, const workbench::SearchCache& cache) {
@@ -258,7 +250,8 @@ Application read_application(const std::string& path, const workbench::SearchCac
   }
   const std::string text = workbench::read_text(file.string(), workbench::application_limit);
   try {
-    Application application = parse_application(text);
+    ReferenceResolver resolver(file.parent_path());
+    Application application = ApplicationParser(text, &resolver).parse();
     application.file = file.string();
     application.directory = fs::canonical(fs::absolute(file).parent_path()).string();
     application.cache = cache;

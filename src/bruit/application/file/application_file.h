@@ -23,12 +23,9 @@ struct LineError : std::invalid_argument {
 // Whether the top of an application file can have this key.
 bool is_key_of_application(std::string_view name);
 
-// Whether `usual_application_file` exists, and has the key `version`.
-bool usual_application_names_version();
-
-// Sets all fields but `file` and `directory`, and leaves the shared directories as they are
-// written. Throws std::invalid_argument, whose text begins with "line N: " or "the file ", and ends
-// with a remedy.
+// Sets all fields but `file` and `directory`, and leaves the shared directories and the references
+// as they are written. Throws std::invalid_argument, whose text begins with "line N: " or "the file
+// ", and ends with a remedy.
 workbench::Application parse_application(std::string_view text);
 
 // `path` names the file, or a directory with `usual_application_file`. It also loads the images.

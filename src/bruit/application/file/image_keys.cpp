@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <stdexcept>
 
 #include "bruit/application/file/application_values.h"
@@ -50,11 +51,7 @@ std::vector<std::string> image_words_of(const TextValues& values, const toml::ke
   std::vector<std::string> words;
   if (const toml::array* const list = node.as_array()) {
     for (const toml::node& word : *list) {
-      if (!word.is_string() && !word.is_integer()) {
-        refuse_entry(key, "must be a list of words. Put each in quotes");
-      }
-      words.push_back(word.is_string() ? values.text_of(key, word.as_string()->get())
-                                       : std::to_string(word.value_or<std::int64_t>(0)));
+      std::ranges::move(values.words_of(key, word), std::back_inserter(words));
     }
     return words;
   }
@@ -107,7 +104,7 @@ void read_image_health_check(const TextValues& values, const toml::key& key, con
                    "begins with a keyword of Compose. Write only the words of the command, or "
                    "one text for the shell");
     }
-    host.health_check = join_words(*words);
+    host.health_check = join_words(image_words_of(values.unresolved(), key, node));
   } else {
     host.health_check = values.command_of(key, node);
     words = {"/bin/sh", "-c", host.health_check};

@@ -11,6 +11,8 @@
 
 #include "bruit/application/file/application_file.h"
 #include "bruit/application/file/application_values.h"
+#include "bruit/application/file/reference_resolver.h"
+#include "bruit/application/init/shell_text.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/text/dotted_keys.h"
 #include "bruit/core/text/suggestion.h"
@@ -211,9 +213,55 @@ std::vector<std::string> TextValues::list_of(const toml::key& key, const toml::n
   return items;
 }
 
+std::string TextValues::value_of_reference(const toml::key& key, const toml::table& reference,
+                                           bool is_variable) const {
+  const toml::node* const files = is_variable ? reference.get("env-file") : nullptr;
+  const toml::node* const name = files != nullptr ? reference.get("name") : nullptr;
+  const bool has_split = !is_variable && reference["split"].is_boolean();
+  const bool has_expression = files == nullptr && reference["expand"].is_string();
+  const bool is_valid =
+      (files != nullptr || has_expression) && (name == nullptr || name->is_string());
+  if (!is_valid || reference.size() != (name != nullptr || has_split ? 2U : 1U)) {
+    refuse_entry(key, fmt::format("has a table that is not a reference. Write it as in {{ expand = "
+                                  "\"${{TOKEN}}\" }}{}",
+                                  is_variable ? " or { env-file = \".env\" }" : ""));
+  }
+  const std::string expression = text_of(key, reference["expand"].value_or(std::string()));
+  const auto paths = files != nullptr ? list_of(key, *files, "{ env-file = \".env\" }")
+                                      : std::vector<std::string>();
+  if (resolver_ == nullptr) return expression;
+  std::string value;
+  try {
+    value = files != nullptr
+                ? resolver_->find(reference["name"].value_or(std::string(key.str())), paths)
+                : resolver_->expand(expression);
+  } catch (const std::invalid_argument& error) {
+    refuse_entry(key, fmt::format("has no value: {}", error.what()));
+  }
+  if (value.find('\0') < value.size()) refuse_entry(key, "gets a NUL character. Remove it");
+  return value;
+}
+
+std::vector<std::string> TextValues::words_of(const toml::key& key, const toml::node& node) const {
+  if (node.is_string()) return {text_of(key, node.as_string()->get())};
+  if (node.is_integer()) return {std::to_string(node.value_or<std::int64_t>(0))};
+  const toml::table* const reference = node.as_table();
+  if (reference == nullptr) refuse_entry(key, "must be a list of words. Put each in quotes");
+  const std::string value = value_of_reference(key, *reference, /*is_variable=*/false);
+  if (resolver_ == nullptr || !(*reference)["split"].value_or(false)) return {value};
+  try {
+    return split_words(value);
+  } catch (const std::invalid_argument& error) {
+    refuse_entry(key, fmt::format("gets a value in which {}. Close it", error.what()));
+  }
+}
+
 std::string TextValues::variable_of(const toml::key& key, const toml::node& node) const {
   const std::string name(key.str());
   if (const auto why = why_variable_is_refused(name, {})) refuse_entry(key, *why);
+  if (const toml::table* const reference = node.as_table()) {
+    return name + "=" + value_of_reference(key, *reference, /*is_variable=*/true);
+  }
   std::string value;
   if (const auto* const text = node.as_string()) {
     value = text_of(key, text->get());

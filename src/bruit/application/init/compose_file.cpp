@@ -235,6 +235,7 @@ class ComposeReader : ComposeValues {
   void list_unused_mounts(const std::string& name, const Container& container) {
     std::string named = join_words(container.local_words());
     for (const auto& [variable, value] : container.environment) named += " " + value;
+    named = draft_.references.resolved(named);
     const auto local_path = [&](const std::string& target) {
       return (container.local_directory() /
               std::filesystem::path(target).lexically_relative(container.working_directory)) /
@@ -249,6 +250,21 @@ class ComposeReader : ComposeValues {
       leave_out(name, fmt::format("the mount at {}. Its programs find those files only at {}",
                                   excerpt(target), excerpt(source)));
     }
+  }
+
+  // A path of the container that lies elsewhere on this machine cannot stay a reference. A value
+  // with anything after its path does, because that may be a secret.
+  std::string with_paths_resolved(const std::string& text, const Container& container) const {
+    std::string result;
+    for (const TextPart& part : parts_of(text)) {
+      const std::string value = draft_.references.resolved(to_text(part));
+      const std::string path = value.substr(std::min(start_of_path_in(value), value.size()));
+      const bool is_moved = join_words({value}) == value &&
+                            value.find_first_of("@=,") == std::string::npos &&
+                            container.with_local_paths(path) != path;
+      result += is_moved ? value : to_text(part);
+    }
+    return result;
   }
 
   Container read_container(const std::string& name, const Yaml& service) {
@@ -274,7 +290,11 @@ class ComposeReader : ComposeValues {
         container.mount(mount.target, is_bind ? mount.source : mount.target);
     }
     read_environment(name, service, container.environment);
+    for (auto* const words : {&container.entrypoint, &container.command, &container.health_check}) {
+      for (std::string& word : *words) word = with_paths_resolved(word, container);
+    }
     for (auto& [variable, value] : container.environment) {
+      value = with_paths_resolved(value, container);
       const std::size_t path = start_of_path_in(value);
       if (path < value.size())
         value.replace(path, value.size(), container.with_local_paths(value.substr(path)));
@@ -429,12 +449,7 @@ class ComposeReader : ComposeValues {
     const std::string command = container.local_command();
     draft_.check = container.environment.empty() ? join_words({"sh", "-c", command})
                                                  : with_variables(container.environment, command);
-    draft_.guesses.push_back(fmt::format(
-        "{} is the `check`. That command has your real files{}, and can change or delete them.",
-        name,
-        container.volumes.empty()
-            ? ""
-            : ", also at " + excerpt(workbench::enumerate(container.volumes))));
+    draft_.guesses.push_back(name + " is the `check`.");
   }
 
   // Returns false if the service has no program that this machine could run.

@@ -5,17 +5,37 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "bruit/application/file/application_values.h"
 #include "bruit/application/init/shell_text.h"
 #include "bruit/workbench/basics/excerpt.h"
 
 namespace bruit::application {
+namespace {
 
-std::string ComposeValues::text_of(const Yaml& value) {
+// Compose splits a command only after it has replaced the variables, so one can give several words.
+std::vector<std::string> split_marked_words(const std::string& text, const References& references) {
+  std::vector<std::string> words = split_words(text);
+  for (std::string& word : words) {
+    std::vector<TextPart> parts = parts_of(word);
+    if (parts.size() != 1 || parts.front().kind != TextPart::Kind::mark) continue;
+    const std::string& value = references.at(parts.front()).value;
+    const bool is_quoted =
+        text.find('"' + word) < text.size() || text.find('\'' + word) < text.size();
+    if (is_quoted || (!value.empty() && value.find_first_of(" \t\n") > value.size())) continue;
+    parts.front().kind = TextPart::Kind::split_mark;
+    word = to_text(parts.front());
+  }
+  return words;
+}
+
+}  // namespace
+
+std::string ComposeValues::text_of(const Yaml& value, Interpolation::Marks marks) {
   if (value.kind == Yaml::Kind::list || value.kind == Yaml::Kind::map) {
     fail_at_line(value.line, "expected a single value. Put it in quotes if it has a colon");
   }
   try {
-    return variables_.expand(value.text);
+    return variables_.expand(value.text, marks);
   } catch (const std::invalid_argument& error) {
     fail_at_line(value.line, error.what());
   }
@@ -31,9 +51,12 @@ std::vector<const Yaml*> ComposeValues::items_of(const Yaml& value) {
 
 std::vector<std::string> ComposeValues::words_of(const Yaml& value) {
   std::vector<std::string> words;
-  for (const Yaml* const item : items_of(value)) words.push_back(text_of(*item));
+  for (const Yaml* const item : items_of(value)) {
+    words.push_back(text_of(*item, Interpolation::Marks::of_values));
+  }
   try {
-    return value.kind == Yaml::Kind::scalar ? split_words(words.front()) : words;
+    return value.kind == Yaml::Kind::scalar ? split_marked_words(words.front(), draft_.references)
+                                            : words;
   } catch (const std::invalid_argument& error) {
     fail_at_line(value.line, error.what());
   }
@@ -81,39 +104,52 @@ std::vector<ComposeMount> ComposeValues::mounts_of(const Yaml& service) {
 
 void ComposeValues::read_environment(const std::string& name, const Yaml& service,
                                      Variables& variables) {
+  constexpr auto marks = Interpolation::Marks::of_all;
+  std::vector<std::string> files;
   for (const Yaml* const item : items_of(service["env_file"])) {
     const std::string path = text_of(item->kind == Yaml::Kind::map ? (*item)["path"] : *item);
     if (std::error_code ignored; std::filesystem::exists(draft_.directory / path, ignored)) {
-      variables_.read_env_file(draft_.directory / path, variables);
+      files.push_back(path);
     } else {
       leave_out(name,
                 fmt::format("the variables of {}, which does not exist", workbench::excerpt(path)));
     }
   }
+  variables_.refer_to_env_files(files, variables);
   // A name without a value is inherited from bruit's environment, but not from .env, and not by
   // an image.
   const auto inherit = [&](const std::string& variable) {
     if (!draft_.uses_images && !variables_.dot_env().contains(variable)) return;
-    if (const auto value = variables_.find(variable)) variables[variable] = *value;
+    if (!variables_.find(variable) || why_variable_is_refused(variable, {})) return;
+    variables[variable] = variables_.expand("${" + variable + "}", marks);
   };
   const Yaml& given = service["environment"];
   if (given.kind == Yaml::Kind::scalar) {
     fail_at_line(given.line, "expected a list or a map of variables. Write each as NAME: value");
   }
   for (const auto& [variable, value] : given.entries) {
-    value->is_null() ? inherit(variable) : void(variables[variable] = text_of(*value));
+    value->is_null() ? inherit(variable) : void(variables[variable] = text_of(*value, marks));
   }
   for (const Yaml::Ref& item : given.items) {
-    const std::string text = text_of(*item);
+    const std::string text = text_of(*item, marks);
     const std::size_t sign = text.find('=');
-    sign == std::string::npos ? inherit(text)
-                              : void(variables[text.substr(0, sign)] = text.substr(sign + 1));
+    const std::string variable = draft_.references.resolved(text.substr(0, sign));
+    if (variable.find('=') != std::string::npos) {
+      leave_out(name, fmt::format("the variable in line {}, whose name and value come from one "
+                                  "other variable",
+                                  item->line));
+    } else {
+      sign == std::string::npos ? inherit(variable)
+                                : void(variables[variable] = text.substr(sign + 1));
+    }
   }
 }
 
 void ComposeValues::read_health_check(const Yaml& check, std::vector<std::string>& words) {
   const Yaml& test = check["test"];
-  if (test.kind == Yaml::Kind::scalar) words = {"sh", "-c", text_of(test)};
+  if (test.kind == Yaml::Kind::scalar) {
+    words = {"sh", "-c", text_of(test, Interpolation::Marks::of_values)};
+  }
   if (!test.items.empty()) {
     words = words_of(test);
     const std::string form = words.front();

@@ -18,7 +18,9 @@ class ComposeValues {
   // `draft` outlives the object.
   explicit ComposeValues(ApplicationDraft& draft) : draft_(draft), variables_(draft) {}
 
-  std::string text_of(const Yaml& value);
+  // Only the commands and the variables of a service have marks. Its names, ports and paths define
+  // the test, and so get the present values.
+  std::string text_of(const Yaml& value, Interpolation::Marks marks = Interpolation::Marks::none);
   // A single value stands for a list of one.
   static std::vector<const Yaml*> items_of(const Yaml& value);
   // Compose splits a command as a shell does, but runs no shell.

@@ -48,16 +48,46 @@ std::string toml_command(const std::string& text) {
   return is_script ? "'''\n" + text + "'''" : toml_string(text);
 }
 
-std::string toml_variables(std::string_view table, const Variables& variables) {
-  std::string text = variables.empty() ? "" : fmt::format("\n[{}]\n", table);
-  for (const auto& [name, value] : variables)
-    text += fmt::format("{} = {}\n", name, toml_string(value));
-  return text;
-}
-
 std::string toml_list(std::string_view key, std::vector<std::string> items) {
   for (std::string& item : items) item = toml_string(item);
   return items.empty() ? "" : fmt::format("{} = [{}]\n", key, fmt::join(items, ", "));
+}
+
+// A text with marks becomes a reference. `variable` is the name whose value it is, if it is one.
+std::string toml_value(const std::string& text, const References& references,
+                       const std::string& variable = {}) {
+  const std::vector<TextPart> parts = parts_of(text);
+  std::string expression;
+  bool has_mark = false;
+  for (const TextPart& part : parts) {
+    if (part.kind == TextPart::Kind::literal) {
+      for (const char letter : part.text) expression.append(letter == '$' ? 2 : 1, letter);
+      continue;
+    }
+    has_mark = true;
+    const Reference& reference = references.at(part);
+    expression += reference.expression;
+    if (reference.env_files.empty()) continue;
+    std::vector<std::string> files = reference.env_files;
+    for (std::string& file : files) file = toml_string(file);
+    return fmt::format(
+        "{{ env-file = {}{} }}",
+        files.size() == 1 ? files.front() : fmt::format("[{}]", fmt::join(files, ", ")),
+        reference.variable == variable ? "" : ", name = " + toml_string(reference.variable));
+  }
+  if (!has_mark) return toml_string(text);
+  return fmt::format("{{ expand = {}{} }}", toml_string(expression),
+                     parts.front().kind == TextPart::Kind::split_mark ? ", split = true" : "");
+}
+
+// `commands` are those that run with the variables.
+std::string toml_variables(std::string_view table, Variables variables, const std::string& commands,
+                           const References& references) {
+  variables.merge(references.needed_by(commands));
+  std::string text = variables.empty() ? "" : fmt::format("\n[{}]\n", table);
+  for (const auto& [name, value] : variables)
+    text += fmt::format("{} = {}\n", name, toml_value(value, references, name));
+  return text;
 }
 
 std::string toml_volumes(const ServiceDraft& service) {
@@ -68,15 +98,17 @@ std::string toml_volumes(const ServiceDraft& service) {
   return toml_list("volumes", std::move(volumes));
 }
 
-std::string toml_image(const ServiceDraft& service) {
+std::string toml_image(const ServiceDraft& service, const References& references) {
   const workbench::HostImage& image = service.image.value();
   std::string text;
   const auto add_text = [&](std::string_view key, const std::string& value) {
     if (!value.empty()) text += fmt::format("{} = {}\n", key, toml_string(value));
   };
-  const auto add_words = [&](std::string_view key, const auto& words, std::string_view none) {
-    if (words)
-      text += words->empty() ? fmt::format("{} = {}\n", key, none) : toml_list(key, *words);
+  const auto add_words = [&](std::string_view key, auto words, std::string_view none) {
+    if (!words) return;
+    for (std::string& word : *words) word = toml_value(word, references);
+    text += words->empty() ? fmt::format("{} = {}\n", key, none)
+                           : fmt::format("{} = [{}]\n", key, fmt::join(*words, ", "));
   };
   add_text("image", image.name);
   if (image.prepares_by_start.value_or(false)) {
@@ -91,12 +123,12 @@ std::string toml_image(const ServiceDraft& service) {
   return image.has_init ? text + "init = true\n" : text;
 }
 
-std::string toml_service(const ServiceDraft& service) {
+std::string toml_service(const ServiceDraft& service, const References& references) {
   std::string text = service.comment.empty() ? "\n" : fmt::format("\n# {}\n", service.comment);
   text += fmt::format("[services.{}]\n", service.name);
   if (!service.prepare.empty())
     text += fmt::format("prepare = {}\n", toml_command(service.prepare));
-  text += service.image ? toml_image(service)
+  text += service.image ? toml_image(service, references)
                         : fmt::format("command = {}\n", toml_command(service.command));
   if (service.is_job) text += "once = true\n";
   text += toml_list("depends-on", service.dependencies);
@@ -118,8 +150,9 @@ std::string toml_service(const ServiceDraft& service) {
         "# restart = true  # Compose restarts it. With this line, an unexpected exit is no "
         "finding.\n";
   }
-  return text +
-         toml_variables(fmt::format("services.{}.environment", service.name), service.environment);
+  return text + toml_variables(fmt::format("services.{}.environment", service.name),
+                               service.environment, service.command + service.health_check,
+                               references);
 }
 
 // Of the programs that every machine has, only bash can open a connection. An image may lack it.
@@ -259,7 +292,6 @@ std::string to_toml(const ApplicationDraft& draft, const std::string& source) {
       "# This file describes the application for bruit: see docs/workbench/applications.md.\n"
       "# `bruit init` has {}. Edit it as you need.\n"
       "version = 2\n\n"
-      "{}"
       "# This command is repeated until it passes, so it waits for the services.\n"
       "setup = {}\n"
       "# This is your test. It runs during a fault, and again when all faults have ended.\n"
@@ -267,15 +299,14 @@ std::string to_toml(const ApplicationDraft& draft, const std::string& source) {
       "# With a separate load, the check can state what must hold whichever requests have failed.\n"
       "# load = \"./place-orders\"\n",
       source.empty() ? "written it as a template" : "made it from " + toml_string(source),
-      draft.steps
-          ? ""
-          : "# Unlike the services, `setup`, `load` and `check` can change your real files.\n",
       toml_string(setup_of(draft)), toml_string(check));
   if (draft.may_start_slowly) text += "setup-timeout = \"5min\"\n";
-  if (draft.steps) text += "\n[steps]\n" + toml_image(*draft.steps) + toml_volumes(*draft.steps);
-  text += toml_variables("environment", draft.environment);
+  if (draft.steps)
+    text += "\n[steps]\n" + toml_image(*draft.steps, draft.references) + toml_volumes(*draft.steps);
+  text += toml_variables("environment", draft.environment, check, draft.references);
   if (draft.services.empty()) return text + std::string(example_services);
-  for (const ServiceDraft& service : draft.services) text += toml_service(service);
+  for (const ServiceDraft& service : draft.services)
+    text += toml_service(service, draft.references);
   return text;
 }
 

@@ -9,11 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "bruit/application/init/references.h"
 #include "bruit/workbench/options/application.h"
 
 namespace bruit::application {
-
-using Variables = std::map<std::string, std::string>;
 
 struct ServiceDraft {
   std::string name;
@@ -49,6 +48,7 @@ struct ApplicationDraft {
   std::vector<std::string> left_out{};  // Each is a sentence.
   std::vector<std::string> guesses{};   // likewise
   std::set<std::string> missing_programs{};
+  References references{};        // of the marks in its variables and in the words of its images
   bool may_start_slowly = false;  // A health check allows more time than usual.
 
   // Returns a free and valid name for a service, which is `wanted` if that is possible.

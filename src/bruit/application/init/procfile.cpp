@@ -47,7 +47,8 @@ std::optional<std::uint16_t> port_in_command(const std::string& command, bool is
 
 // Foreman's processes share one host, on which the databases of the machine listen too.
 void list_unreachable_servers(ApplicationDraft& draft) {
-  for (const auto& [name, value] : draft.environment) {
+  for (const auto& [name, mark] : draft.environment) {
+    const std::string value = draft.references.resolved(mark);
     const bool is_local_url =
         value.find("://") < value.size() &&
         (value.find("localhost") < value.size() || value.find("127.0.0.1") < value.size());
@@ -72,9 +73,10 @@ void add_process(const std::string& name, const std::string& command, Applicatio
     service.ports = {{*fixed, *fixed}};
     if (name == "web") service.awaited_port = fixed;
   } else if (names_port || name == "web") {
-    const auto chosen = draft.environment.contains("PORT")
-                            ? parse_port_mapping(draft.environment["PORT"])
-                            : std::nullopt;
+    const auto chosen =
+        draft.environment.contains("PORT")
+            ? parse_port_mapping(draft.references.resolved(draft.environment["PORT"]))
+            : std::nullopt;
     std::uint16_t port = chosen ? chosen->target : first_process_port;
     while (is_published(draft, port)) port += process_port_step;
     service.environment["PORT"] = std::to_string(port);
@@ -111,7 +113,9 @@ void await_release(ApplicationDraft& draft) {
 
 ApplicationDraft read_procfile(const std::filesystem::path& file) {
   ApplicationDraft draft{.directory = file.parent_path()};
-  draft.environment = Interpolation(draft).dot_env();
+  if (Interpolation variables(draft); !variables.dot_env().empty()) {
+    variables.refer_to_env_files({".env"}, draft.environment);
+  }
   draft.drop_refused(draft.environment, ".env");
   const std::string text = read_project_file(file, draft);
   std::set<std::string> names;

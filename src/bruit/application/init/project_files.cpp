@@ -99,7 +99,22 @@ std::optional<std::string> Interpolation::find(const std::string& name) const {
   return std::nullopt;
 }
 
-std::string Interpolation::expand(std::string_view text, std::size_t depth) {
+std::string Interpolation::expand(std::string_view text, Marks marks) {
+  last_unset_.clear();
+  return expand(text, 0, marks);
+}
+
+// A run refuses a variable that is not set, unless it is not set now either.
+std::string Interpolation::mark_of(std::string_view inner, const std::string& value) {
+  const std::string name(inner.substr(0, size_of_name_in(inner)));
+  const bool is_optional = inner == name && !find(name);
+  return draft_.references.add(
+      {.variable = name,
+       .expression = fmt::format("${{{}{}}}", inner, is_optional ? "-" : ""),
+       .value = value});
+}
+
+std::string Interpolation::expand(std::string_view text, std::size_t depth, Marks marks) {
   if (depth > yaml_depth_max) {
     throw std::invalid_argument(
         fmt::format("variables exceed the limit of {} levels of nesting", yaml_depth_max));
@@ -115,14 +130,17 @@ std::string Interpolation::expand(std::string_view text, std::size_t depth) {
       if (text.starts_with('$')) text.remove_prefix(1);
       continue;
     }
-    const std::string value =
-        expand_braces(has_braces ? text.substr(1, size - 2) : text.substr(0, size), depth);
+    const std::string_view inner = has_braces ? text.substr(1, size - 2) : text.substr(0, size);
+    const std::size_t taken_before = values_taken_;
+    const std::string value = expand_braces(inner, depth);
     expanded_bytes_ += value.size();
     if (expanded_bytes_ > expanded_bytes_max) {
       throw std::invalid_argument(fmt::format("the expanded variables exceed the limit of {} MiB",
                                               expanded_bytes_max >> 20U));
     }
-    result += value;
+    const bool is_marked =
+        marks == Marks::of_all || (marks == Marks::of_values && values_taken_ > taken_before);
+    result += is_marked ? mark_of(inner, value) : value;
     text.remove_prefix(size);
   }
   return result.append(text);
@@ -140,8 +158,12 @@ std::string Interpolation::expand_braces(std::string_view inner, std::size_t dep
         "${{{}}} is not a valid variable. Write $$ for a dollar sign", workbench::excerpt(inner)));
   }
   if (rest.starts_with('+')) return value ? expand(rest.substr(1), depth + 1) : "";
-  if (value) return *value;
+  if (value) {
+    ++values_taken_;
+    return *value;
+  }
   if (rest.starts_with('-')) return expand(rest.substr(1), depth + 1);
+  last_unset_ = name;
   if (unset_.insert(name).second) {
     draft_.left_out.push_back(
         fmt::format("The variable {}, which is not set, and was read as empty.", name));
@@ -185,6 +207,16 @@ void Interpolation::read_env_file(const std::filesystem::path& path, Variables& 
     }
   }
   being_read_ = nullptr;
+}
+
+// A file can use the variables of the earlier ones, so each reference names those too.
+void Interpolation::refer_to_env_files(const std::vector<std::string>& files,
+                                       Variables& variables) {
+  Variables values;
+  for (const std::string& file : files) read_env_file(draft_.directory / file, values);
+  for (const auto& [name, value] : values) {
+    variables[name] = draft_.references.add({.variable = name, .env_files = files, .value = value});
+  }
 }
 
 }  // namespace bruit::application

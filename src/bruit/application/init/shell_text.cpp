@@ -1,10 +1,14 @@
 #include "bruit/application/init/shell_text.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <stdexcept>
 #include <utility>
+
+#include "bruit/application/init/references.h"
 
 namespace bruit::application {
 namespace {
@@ -51,6 +55,17 @@ std::vector<std::vector<std::string>> split_commands(std::string_view text) {
   return commands;
 }
 
+std::string quoted_for_shell(const std::string& text) {
+  const auto is_plain = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           is_among(c, "_-+=.,:/@%");
+  };
+  if (std::ranges::all_of(text, is_plain)) return text;
+  std::string quoted = "'";
+  for (const char letter : text) quoted += letter == '\'' ? "'\\''" : std::string(1, letter);
+  return quoted + '\'';
+}
+
 }  // namespace
 
 std::vector<std::string> split_words(std::string_view text) {
@@ -67,20 +82,15 @@ std::vector<std::string> split_words(std::string_view text) {
 }
 
 std::string join_words(const std::vector<std::string>& words) {
-  const auto is_plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           is_among(c, "_-+=.,:/@%");
-  };
   std::string line;
   for (const std::string& word : words) {
     if (!line.empty()) line += ' ';
-    if (!word.empty() && std::ranges::all_of(word, is_plain)) {
-      line += word;
-      continue;
+    if (word.empty()) line += "''";
+    for (const auto& [kind, text] : parts_of(word)) {
+      const std::string quote = kind == TextPart::Kind::mark ? "\"" : "";
+      line += kind == TextPart::Kind::literal ? quoted_for_shell(text)
+                                              : fmt::format("{0}${{{1}}}{0}", quote, text);
     }
-    line += '\'';
-    for (const char letter : word) line += letter == '\'' ? "'\\''" : std::string(1, letter);
-    line += '\'';
   }
   return line;
 }

@@ -12,7 +12,8 @@ namespace bruit::application {
 // Splits at blanks, and removes quotes and backslashes. It expands nothing. Throws
 // std::invalid_argument if a quote is not closed.
 std::vector<std::string> split_words(std::string_view text);
-// A command whose program gets exactly these words, whatever is in them.
+// A command whose program gets exactly these words, whatever is in them. The mark of a reference
+// becomes its variable (references.h).
 std::string join_words(const std::vector<std::string>& words);
 
 // Replaces `from` wherever it is a whole word of the text or the value of an option. With

@@ -75,9 +75,10 @@ std::vector<terminal::CommandGuide> command_guides() {
        "bruit report latest\n"
        "# Write the report of a simulation's trace\n"
        "bruit report trace.jsonl.gz\n"},
-      {"bruit check", "--workload --consistency-models --complete --workload-only --json --store",
-       "# Check the last test again, more strictly than Maelstrom\n"
-       "bruit check latest --complete\n"
+      {"bruit check",
+       "--workload --consistency-models --no-complete --workload-only --json --store",
+       "# Check the last test again, by Maelstrom's rules alone\n"
+       "bruit check latest --no-complete\n"
        "# Check a Jepsen history of a register for linearizability\n"
        "bruit check -w lin-kv --workload-only history.edn\n"},
       {"bruit sim",
@@ -149,6 +150,7 @@ std::vector<terminal::NamedFlags> flag_topics() {
        "--no-initial-sync"},
       {"Checks",
        "--consistency-models --availability --strict --fail-on --ignore --allow-failures "
+       "--complete --no-complete "
        "--require-proof --serving-nodes --reading-nodes --failover-grace --expect-*"},
       {"Time", "--date --check-repeat --event-limit --virtual-time --skip-waiting --real-time"},
       {"Network",

@@ -12,6 +12,7 @@
 #include <set>
 #include <stdexcept>
 
+#include "bruit/cli/flags/complete_flags.h"
 #include "bruit/cli/flags/duration_option.h"
 #include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/flags/number_check.h"
@@ -207,6 +208,8 @@ void TestFlags::add_topology_to(CLI::App& app) {
       ->default_str("grid");
 }
 
+void TestFlags::add_completeness_to(CLI::App& app) { add_complete_flags(app, complete_); }
+
 void TestFlags::add_presentation_to(CLI::App& app) {
   add_chance_to(app);
   add_conduct_to(app);
@@ -214,8 +217,8 @@ void TestFlags::add_presentation_to(CLI::App& app) {
 
 void TestFlags::add_conduct_to(CLI::App& app) {
   app.add_flag("--strict", strict_,
-               "Treat protocol violations as failures instead of warnings, such as duplicate or "
-               "unexpected values in reads and malformed replies");
+               "Treat protocol violations as failures instead of warnings, such as duplicate "
+               "values in reads and malformed replies");
   app.add_flag("--log-stderr", log_stderr_, "Print what the nodes write to stderr");
   app.add_flag("--log-net-send", log_net_send_, "Print each message when it is sent");
   app.add_flag("--log-net-recv", log_net_recv_, "Print each message when it is received");
@@ -289,6 +292,7 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
 
 void TestFlags::add_to(CLI::App& app) {
   add_broadcast_to(app);
+  add_completeness_to(app);
   app.add_option("--warm-up", warm_up_seconds_,
                  "Wait this long between init and the load, for example for an election (a bare "
                  "number is in seconds)")
@@ -401,6 +405,10 @@ workbench::TestOptions TestFlags::options(workbench::TestOptions options) const 
   options.skip_waiting = skip_waiting_;
   options.virtual_time = virtual_time_;
   options.strict = strict_;
+  options.complete = complete_;
+  if (complete_ && has_transactions(options.workload)) {
+    expect_models_with_rules(options.consistency_models);
+  }
   options.log_stderr = log_stderr_;
   options.log_net_send = log_net_send_;
   options.log_net_recv = log_net_recv_;

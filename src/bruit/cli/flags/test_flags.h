@@ -30,6 +30,7 @@ class TestFlags {
   // Single flags, which add_to() includes.
   CLI::Option* add_nemesis_to(CLI::App& app);
   void add_topology_to(CLI::App& app);
+  void add_completeness_to(CLI::App& app);
   CLI::Option* add_virtual_time_to(CLI::App& app);
 
   // Those of Maelstrom's that do nothing here.
@@ -81,6 +82,7 @@ class TestFlags {
   bool skip_waiting_ = false;
   bool virtual_time_ = false;
   bool strict_ = false;
+  bool complete_ = false;  // Only the commands that test programs have its flags.
   bool log_stderr_ = false;
   bool log_net_send_ = false;
   bool log_net_recv_ = false;

@@ -46,7 +46,7 @@ void VerdictFlags::add_to(CLI::App& app) {
                "no operation of some kind succeeded");
   app.add_option("--fail-on", fails_on_,
                  "Treat warnings of these kinds as failures, separated by commas, such as "
-                 "empty-read. --strict does so for all kinds but check-repeated")
+                 "duplicate. --strict does so for all kinds but check-repeated")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(CLI::IsMember(workbench::warning_kind_names()), "")

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -30,14 +31,18 @@ struct ReplayOptions {
 class FindingReplay {
  public:
   // Reads and checks the file, and runs nothing. Throws std::invalid_argument or a CLI::Error.
-  // `options` outlives the object.
-  FindingReplay(const std::string& file, const ReplayOptions& options);
+  // `options` outlives the object. `learned` has what learn_identities() returns for the file.
+  FindingReplay(const std::string& file, const ReplayOptions& options,
+                std::set<std::string> learned = {});
 
   void print_notes() const { setup_.print_notes(plan_, obstacle_); }
   // Steps 1 to 3. The progress line begins with `label`.
   void run_tests(const std::string& label);
   // Step 4, whose outcome also holds for `others`. They have the same search.
   void run_search(std::span<FindingReplay* const> others);
+
+  // Runs only the finding's own test, and keeps no file. See workbench::learn_identities().
+  std::set<std::string> learn_identities();
 
   bool has_same_search(const FindingReplay& other) const;
   const ReplayResult& result() const { return result_; }
@@ -61,5 +66,10 @@ class FindingReplay {
   workbench::HuntPlan plan_;
   std::optional<std::string> obstacle_;  // to virtual time
 };
+
+// The identities of findings that earlier releases have written. Throws CLI::ValidationError if one
+// of them no longer fails.
+std::set<std::string> learn_identities_to_ignore(const std::set<std::string>& files,
+                                                 const ReplayOptions& options);
 
 }  // namespace bruit::cli

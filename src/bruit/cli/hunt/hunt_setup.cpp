@@ -1,6 +1,7 @@
 #include "bruit/cli/hunt/hunt_setup.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -13,6 +14,7 @@
 
 #include "bruit/application/file/application_file.h"
 #include "bruit/cli/application_flags.h"
+#include "bruit/cli/flags/complete_flags.h"
 #include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/flags/idle_flag.h"
 #include "bruit/cli/flags/number_check.h"
@@ -58,15 +60,6 @@ std::vector<std::string> single_challenges() {
   std::vector<std::string> names = workbench::series_names();
   std::erase_if(names, [](const std::string& name) { return name == "all" || name == "series"; });
   return names;
-}
-
-[[noreturn]] void refuse_missing_subject() {
-  const std::string above = nearest_application_file();
-  throw CLI::ValidationError(
-      fmt::format("This directory has no bruit.toml, so --bin PROGRAM, --app FILE or --strategy is "
-                  "required. {}",
-                  above.empty() ? "To describe your application, run `bruit init`."
-                                : "Did you mean --app " + above + "?"));
 }
 
 // The end of the progress line.
@@ -155,6 +148,7 @@ HuntSetup::HuntSetup(CLI::App& command)
       ->allow_extra_args(false)
       ->check(CLI::IsMember(workbench::warning_kind_names()), "")
       ->type_name("KINDS");
+  add_complete_flags(command, complete_);
   add_ignore_option(command, ignored_);
   command.add_flag("--no-initial-sync", skips_initial_sync_,
                    "Let a power cut also undo what the nodes wrote before the load");
@@ -194,8 +188,11 @@ void HuntSetup::read_subject() {
     if (program_.empty() && !sockets_.has_server() && !arguments_.empty()) {
       refuse_argument(*app_, arguments_.front());
     }
+    // The finding must record the default of another name, which its replay may not have.
+    if (!program_.empty() && !complete_) app_->get_option("--no-complete")->add_result("true");
+    if (complete_ && !models_.empty()) expect_models_with_rules(models_);
     if (names_other) return;
-    if (!select_usual_application(*app_, application_file_)) refuse_missing_subject();
+    if (!select_usual_application(*app_, application_file_)) refuse_missing_subject(false);
   }
   expect_only_flags_of_applications(
       *app_, {"--seed",         "--for",        "--tests",           "--shrink-for",
@@ -211,6 +208,14 @@ void HuntSetup::read_subject() {
   // All tests get one date, and so does the finding.
   sockets_.set_date(application_->date.value_or(workbench::next_whole_hour()));
   app_->get_option("--date")->add_result(workbench::format_date(*date()));
+}
+
+// A finding and a part record the option's results, and so need no file.
+void HuntSetup::ignore_too(const std::set<std::string>& identities) {
+  ignored_.words.insert(ignored_.words.end(), identities.begin(), identities.end());
+  CLI::Option* const option = app_->get_option("--ignore");
+  option->clear();
+  option->add_result(fmt::to_string(fmt::join(ignored_.words, ",")));
 }
 
 SavedFinding::Subject HuntSetup::subject() const {
@@ -344,8 +349,9 @@ std::unique_ptr<workbench::TestJobs> HuntSetup::make_jobs(const workbench::HuntP
                                  "the built-in strategies support only broadcast. To test "
                                  "another workload, use --bin PROGRAM");
     }
-    for (const char* flag : {"--consistency-models", "--strict", "--real-time", "--skip-waiting",
-                             "--ignore", "--fail-on", "--no-initial-sync", "--event-limit"}) {
+    for (const char* flag :
+         {"--consistency-models", "--strict", "--real-time", "--skip-waiting", "--ignore",
+          "--fail-on", "--no-initial-sync", "--event-limit", "--no-complete"}) {
       if (app_->count(flag) == 0) continue;
       throw IdleFlag(flag, "it applies only to programs. Add --bin, or remove the flag");
     }
@@ -475,6 +481,7 @@ std::vector<std::string> HuntSetup::common_flags(const workbench::HuntPlan& plan
   }
   if (!models_.empty()) flags.insert(flags.end(), {"--consistency-models", models_});
   if (strict_) flags.emplace_back("--strict");
+  if (!complete_ && !application_) flags.emplace_back("--no-complete");
   for (const std::string& kind : fails_on_) flags.insert(flags.end(), {"--fail-on", kind});
   // Such an exit is a failure only where a control can show that it is unexpected.
   if (application_ && application_->rules.fails_on_exit &&

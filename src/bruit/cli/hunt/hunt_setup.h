@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -15,6 +16,7 @@
 #include "bruit/cli/flags/hunt_bounds.h"
 #include "bruit/cli/flags/simulated_strategy.h"
 #include "bruit/cli/flags/socket_flags.h"
+#include "bruit/cli/hunt/ignore_flag.h"
 #include "bruit/cli/output/search/hunt_report.h"
 #include "bruit/workbench/findings/saved_finding.h"
 #include "bruit/workbench/hunt/hunt.h"
@@ -51,7 +53,10 @@ class HuntSetup {
                                std::string_view label = {}) const;
 
   HuntFlagsGiven given() const;
-  workbench::SearchPolicy policy() const { return {.ignored = ignored_}; }
+  workbench::SearchPolicy policy() const { return {.ignored = ignored_.words}; }
+  // The findings of --ignore whose identities must be learned, and then given to ignore_too().
+  const std::set<std::string>& older_ignored_findings() const { return ignored_.older_findings; }
+  void ignore_too(const std::set<std::string>& identities);
   bool keeps_going() const { return keep_going_; }
   const std::optional<workbench::Date>& date() const { return sockets_.date(); }
   workbench::SavedFinding::Subject subject() const;
@@ -89,10 +94,11 @@ class HuntSetup {
   std::optional<std::uint64_t> seed_;
   std::string models_;
   bool strict_ = false;
+  bool complete_ = true;
   bool real_time_;
   bool skip_waiting_ = false;
   bool needs_virtual_time_ = false;
-  std::vector<std::string> ignored_;
+  Ignored ignored_;
   std::vector<std::string> fails_on_;
   bool skips_initial_sync_ = false;
   std::optional<std::uint64_t> event_limit_;

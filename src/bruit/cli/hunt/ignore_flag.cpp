@@ -28,7 +28,7 @@ std::vector<std::string> parts_between_commas(const std::string& text) {
   return parts;
 }
 
-void add_identities_in(const std::filesystem::path& path, std::vector<std::string>& words) {
+void add_identities_in(const std::filesystem::path& path, Ignored& found) {
   std::set<std::filesystem::path> files{path};
   if (std::filesystem::is_directory(path)) {
     files.clear();
@@ -44,19 +44,18 @@ void add_identities_in(const std::filesystem::path& path, std::vector<std::strin
     }
   }
   for (const std::filesystem::path& file : files) {
-    const std::set<std::string> identities = read_finding(file).identities;
-    if (identities.empty()) {
-      throw std::invalid_argument(fmt::format(
-          "{} is from an earlier release, and does not say which failure it has. Run `bruit "
-          "replay` on it, and use the finding.txt that the replay writes",
-          file.string()));
+    const workbench::SavedFinding finding = read_finding(file);
+    if (finding.knows_identities()) {
+      found.words.insert(found.words.end(), finding.identities.begin(), finding.identities.end());
+    } else {
+      found.older_findings.insert(file);
     }
-    words.insert(words.end(), identities.begin(), identities.end());
   }
 }
 
 // A kind may be written in any letter case, and with the colon that results.edn has.
-void add_ignored(const std::string& written, std::vector<std::string>& words) {
+void add_ignored(const std::string& written, Ignored& found) {
+  std::vector<std::string>& words = found.words;
   constexpr std::size_t identity_size = 16;
   const std::vector<std::string> kinds = workbench::violation_kind_names();
   const std::string word = workbench::ascii_lower(written.substr(written.starts_with(':') ? 1 : 0));
@@ -67,7 +66,7 @@ void add_ignored(const std::string& written, std::vector<std::string>& words) {
     return words.push_back(word);
   }
   if (std::error_code ignored; std::filesystem::exists(written, ignored)) {
-    return add_identities_in(written, words);
+    return add_identities_in(written, found);
   }
   if (written.find_first_of("./") != std::string::npos) {
     throw std::invalid_argument(written +
@@ -80,36 +79,43 @@ void add_ignored(const std::string& written, std::vector<std::string>& words) {
                                   : fmt::format("Did you mean {}?", nearest)));
 }
 
-std::string resolve_ignored(const std::string& written) {
-  std::vector<std::string> words;
+std::string resolve_ignored(const std::string& written, std::set<std::string>& older_findings) {
+  Ignored found;
   try {
     std::error_code ignored;
     const bool is_one_path = std::filesystem::exists(written, ignored);
     for (const std::string& part :
          is_one_path ? std::vector{written} : parts_between_commas(written)) {
-      add_ignored(part, words);
+      add_ignored(part, found);
     }
   } catch (const std::exception& error) {
     throw CLI::ValidationError(error.what());
   }
-  if (words.empty()) throw CLI::ValidationError("name a finding or a kind of violation");
-  return fmt::to_string(fmt::join(words, ","));
+  if (found.words.empty() && found.older_findings.empty()) {
+    throw CLI::ValidationError("name a finding or a kind of violation");
+  }
+  older_findings.merge(found.older_findings);
+  return fmt::to_string(fmt::join(found.words, ","));
 }
 
 }  // namespace
 
-void add_ignore_option(CLI::App& command, std::vector<std::string>& ignored) {
+void add_ignore_option(CLI::App& command, Ignored& ignored) {
   command
       .add_option_function<std::vector<std::string>>(
           "--ignore",
           [&ignored](const std::vector<std::string>& values) {
-            ignored = parts_between_commas(fmt::to_string(fmt::join(values, ",")));
+            ignored.words = parts_between_commas(fmt::to_string(fmt::join(values, ",")));
           },
           "Count the tests that have only these known failures, and search on. Name findings, "
           "directories of findings, or whole kinds of violation such as lost-value, separated by "
           "commas")
       ->allow_extra_args(false)
-      ->transform(resolve_ignored, "")
+      ->transform(
+          [&ignored](const std::string& written) {
+            return resolve_ignored(written, ignored.older_findings);
+          },
+          "")
       ->type_name("KNOWN");
 }
 

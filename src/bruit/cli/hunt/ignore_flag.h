@@ -2,13 +2,19 @@
 #pragma once
 
 #include <CLI/App.hpp>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace bruit::cli {
 
-// `ignored` gets the words of SearchPolicy::ignored, and outlives `command`. The option's results
-// have the identities instead of the files, so a finding or a part that records them needs no file.
-void add_ignore_option(CLI::App& command, std::vector<std::string>& ignored);
+struct Ignored {
+  std::vector<std::string> words;        // of SearchPolicy::ignored
+  std::set<std::string> older_findings;  // the files that lack this release's identities
+};
+
+// `ignored` outlives `command`. The option's results have the identities instead of the files, so a
+// finding or a part that records them needs no file.
+void add_ignore_option(CLI::App& command, Ignored& ignored);
 
 }  // namespace bruit::cli

@@ -53,10 +53,8 @@ bool has_same_kind(const ReplayResult& result, const workbench::TestOutcome& out
 }
 
 bool has_same_violation(const ReplayResult& result, const workbench::TestOutcome& outcome) {
-  const std::set<std::string>& known = result.finding.identities;
-  if (known.empty()) return has_same_kind(result, outcome);
-  return std::ranges::any_of(workbench::identities_of(outcome),
-                             [&](const std::string& each) { return known.contains(each); });
+  return std::ranges::any_of(outcome.failures,
+                             [&](const auto& key) { return result.finding.has_failure(key); });
 }
 
 bool has_same_run(const ReplayResult& result) {
@@ -142,7 +140,7 @@ std::string compare_with_finding(const ReplayResult& result, const ReplayResult:
                        fmt::join(result.finding.violations, ", "),
                        fmt::join(workbench::violations_of(failure.found.outcome), ", "));
   } else if (!has_same_violation(result, failure.found.outcome)) {
-    text = "The finding has another failing command or another message.\n";
+    text = "The finding has another failing command, test or line, or another message.\n";
   }
   return text + describe_difference(result) + describe_step(result, failure);
 }
@@ -192,6 +190,7 @@ std::string describe_replayed_tests(const ReplayResult& result) {
 }
 
 std::string describe_replay_doubt(const ReplayResult& result) {
+  if (!result.tests.doubt_of_check.empty()) return result.tests.doubt_of_check + "\n";
   if (!result.search) return "The replay was interrupted.\n";
   if (mostly_lacks_verdicts(result)) {
     return "At least half of the tests had no verdict. Remove the cause of that, and replay "
@@ -215,7 +214,7 @@ std::string describe_replay_doubt(const ReplayResult& result) {
 
 int ReplayResult::status() const {
   if (failure) return failure->doubt.empty() ? exit_invalid : exit_unknown;
-  const bool is_evidence = search && search->doubt.empty() &&
+  const bool is_evidence = search && search->doubt.empty() && tests.doubt_of_check.empty() &&
                            search->summary.runs >= workbench::search_tests_needed(finding, tests);
   return is_evidence ? exit_valid : exit_unknown;
 }

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/cli/flags/complete_flags.h"
 #include "bruit/cli/flags/test_flags.h"
 #include "bruit/cli/hunt/finding_file.h"
 #include "bruit/cli/hunt/kept_run.h"
@@ -101,10 +102,7 @@ void add_check_flags(CLI::App& command, CheckFlags& flags) {
   command.add_flag_callback(
       "--pairs-are-values", [&flags] { flags.options.pairs = workbench::Pairs::are_values; },
       "Treat a value of two items as one value, and not as [key value]");
-  command.add_flag(
-      "--complete", flags.options.complete,
-      "Also check what Maelstrom ignores, such as a register that reads nil after a write, and "
-      "counter reads out of bounds. A check that compared nothing is then unknown");
+  add_complete_flags(command, flags.options.complete);
   command.add_flag("--workload-only", flags.options.workload_only,
                    "Let the workload's checker alone decide, as Knossos and Elle do: ignore :stats "
                    "and :availability");

@@ -142,6 +142,14 @@ void add_ignored_set_results(const History& history, bool has_only_added_values,
   const auto unread = std::count_if(outcomes.begin(), outcomes.end(), [](const auto& outcome) {
     return outcome.kind == ElementOutcome::Kind::never_read && outcome.known.has_value();
   });
+  const auto is_lost = [](const auto& each) { return each.kind == ElementOutcome::Kind::lost; };
+  if (coverage.rigor == Rigor::complete && std::ranges::none_of(outcomes, is_lost)) {
+    for (const auto& [element, acknowledged, read] : find_incomplete_final_reads(history)) {
+      coverage.add_error(fmt::format(
+          "A final read lacks an acknowledged value: process {} did not read {} (index {}).",
+          history.ops[read].process.id, history.elements.text(element), history.ops[read].index));
+    }
+  }
   const bool broadcasts = count_successes(history, "broadcast") > 0;
   coverage.add_unchecked(broadcasts ? "broadcast" : "add",
                          "no read began after the value was acknowledged",

@@ -49,8 +49,11 @@ const Checker& checker_named(std::string_view name) {
                                           name, fmt::join(all_checker_names(), ", ")));
 }
 
-CheckResult check_history(Workload workload, const History& history, std::string_view models) {
-  return checker_named(to_string(workload)).check({history, options_of_test(workload, models)});
+CheckResult check_history(Workload workload, const History& history, std::string_view models,
+                          Rigor rigor) {
+  JudgeOptions options = options_of_test(workload, models);
+  options.complete = rigor == Rigor::complete;
+  return checker_named(to_string(workload)).check({history, options});
 }
 
 CheckResult find_proofs(Workload workload, const History& history, std::string_view models) {

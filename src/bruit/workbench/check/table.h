@@ -19,11 +19,12 @@ const Checker* find_checker(std::string_view name);
 // The same, but throws std::invalid_argument, which lists the names.
 const Checker& checker_named(std::string_view name);
 
-// Checks the history of a test as Maelstrom does. `models` are the consistency models of
-// transactions, with commas between them. Throws std::invalid_argument for values that the workload
-// does not have, and for unknown models.
+// Checks the history of a test, by default as Maelstrom does. `models` are the consistency models
+// of transactions, with commas between them. Throws std::invalid_argument for values that the
+// workload does not have, and for unknown models.
 CheckResult check_history(Workload workload, const History& history,
-                          std::string_view models = "strict-serializable");
+                          std::string_view models = "strict-serializable",
+                          Rigor rigor = Rigor::as_maelstrom);
 
 // The same, but the result is invalid only for what Checker::prove finds.
 CheckResult find_proofs(Workload workload, const History& history, std::string_view models);

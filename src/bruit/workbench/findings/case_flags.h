@@ -18,13 +18,14 @@ struct SearchFlag {
   bool has_value = false;
 };
 // The flags of `bruit hunt` that define a search, apart from its seed and its bounds.
-inline constexpr std::array<SearchFlag, 17> search_flags{{{"--workload", true},
+inline constexpr std::array<SearchFlag, 18> search_flags{{{"--workload", true},
                                                           {"--challenge", true},
                                                           {"--kinds", true},
                                                           {"--node-count", true},
                                                           {"--exact-node-count", true},
                                                           {"--consistency-models", true},
                                                           {"--strict", false},
+                                                          {"--no-complete", false},
                                                           {"--fail-on", true},
                                                           {"--ignore", true},
                                                           {"--no-initial-sync", false},

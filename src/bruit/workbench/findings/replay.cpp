@@ -29,6 +29,12 @@ std::uint32_t own_test_count(const SavedFinding& finding, const HuntLimits& limi
   return finding.trace.empty() ? limits.repetitions : 1;
 }
 
+HuntCase as_replayed(HuntCase test, const HuntPlan& plan) {
+  test.has_sockets = plan.sockets;
+  test.recovery = std::max(test.recovery, full_recovery(test));
+  return test;
+}
+
 class Replay {
  public:
   Replay(const SavedFinding& finding, HuntPlan plan, Trials& trials)
@@ -77,15 +83,13 @@ class Replay {
 
   void run_step(ReplayStep step, std::vector<HuntCase> tests, ReplayedTests::Count& count) {
     if (is_over()) return;
-    for (HuntCase& test : tests) {
-      test.has_sockets = plan_.sockets;
-      test.recovery = std::max(test.recovery, full_recovery(test));
-    }
+    for (HuntCase& test : tests) test = as_replayed(std::move(test), plan_);
     run_in_order(trials_, tests, [&](Trial trial) {
       ++count.runs;
       std::optional<Trial> faultless = controls_.examine(trial);
       last_ = std::move(trial.outcome);
       result_.summary.add(last_);
+      if (result_.doubt_of_check.empty()) result_.doubt_of_check = last_.doubt_of_check();
       if (plan_.application && trial.test.scenario.faults.empty() && !note_pilot()) return false;
       if (last_.has_violation()) {
         result_.failure = {step, trial.test, last_};
@@ -155,6 +159,20 @@ std::uint64_t replayed_test_count(const SavedFinding& finding, const HuntLimits&
 
 ReplayedTests replay_tests(const SavedFinding& finding, const HuntPlan& plan, Trials& trials) {
   return Replay(finding, plan, trials).run();
+}
+
+std::set<std::string> learn_identities(const SavedFinding& finding, const HuntPlan& plan,
+                                       Trials& trials) {
+  const std::vector tests(own_test_count(finding, trials.limits()),
+                          as_replayed(finding.test, plan));
+  std::set<std::string> identities;
+  run_in_order(trials, tests, [&](const Trial& trial) {
+    for (const FailureKey& key : trial.outcome.failures) {
+      if (finding.has_failure(key)) identities.insert(identity_of(key));
+    }
+    return identities.empty();
+  });
+  return identities;
 }
 
 std::uint64_t search_tests_needed(const SavedFinding& finding, const ReplayedTests& tests) {

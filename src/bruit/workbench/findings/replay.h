@@ -14,6 +14,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "bruit/workbench/findings/saved_finding.h"
@@ -50,6 +51,7 @@ struct ReplayedTests {
   SearchSummary summary;
   // These concern an application.
   bool has_passed_pilot = false;
+  std::string doubt_of_check;      // that of the first test that had one (TestOutcome)
   FileHashes files;                // as its first test without faults has read them
   bool are_files_private = false;  // in its tests
 };
@@ -63,6 +65,11 @@ std::uint64_t replayed_test_count(const SavedFinding& finding, const HuntLimits&
 
 // Runs steps 1 to 3, or fewer tests if `trials` must stop. `plan` is that of the recorded search.
 ReplayedTests replay_tests(const SavedFinding& finding, const HuntPlan& plan, Trials& trials);
+
+// Runs only step 1, and returns the identities of the finding's failures as this release has them.
+// There are none if its test no longer fails in that way.
+std::set<std::string> learn_identities(const SavedFinding& finding, const HuntPlan& plan,
+                                       Trials& trials);
 
 // For steps 1 to 3 without a failure: how many tests step 4 must pass before all steps together are
 // evidence that the bug is gone. It is 0 if a search of any conclusive length suffices.

@@ -47,6 +47,13 @@ bool is_name_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-';
 }
 
+std::string violation_name_of(const FailureKey& key) {
+  std::string name = key.kind;
+  std::ranges::replace_if(
+      name, [](char c) { return !is_name_letter(c); }, '-');
+  return name;
+}
+
 std::string printable(std::string_view text) {
   std::string result(text);
   std::ranges::replace_if(
@@ -302,6 +309,7 @@ class FindingParser {
     finding.version = read("bruit", printable);
     finding.violations = read("violation", parse_violations);
     if (format_ > 2) finding.identities = read("identity", parse_identities);
+    finding.has_older_identities = format_ == 3;
     finding.verdict = read("verdict", printable);
     finding.program = read("program", checked_hash);
     finding.subject = read("subject", [](const std::string& value) {
@@ -364,12 +372,7 @@ class FindingParser {
 
 std::set<std::string> violations_of(const TestOutcome& outcome) {
   std::set<std::string> names;
-  for (const FailureKey& key : outcome.failures) {
-    std::string name = key.kind;
-    std::ranges::replace_if(
-        name, [](char c) { return !is_name_letter(c); }, '-');
-    names.insert(std::move(name));
-  }
+  for (const FailureKey& key : outcome.failures) names.insert(violation_name_of(key));
   return names;
 }
 
@@ -379,11 +382,20 @@ std::set<std::string> identities_of(const TestOutcome& outcome) {
   return identities;
 }
 
+// Version 3 has other messages for the tests of some runners, so only their kind can be compared.
+bool SavedFinding::has_failure(FailureKey key) const {
+  if (knows_identities()) return identities.contains(identity_of(key));
+  if (!violations.contains(violation_name_of(key))) return false;
+  const bool has_test = !std::exchange(key.origin, {}).test.empty();
+  return identities.empty() || has_test || identities.contains(identity_of(key));
+}
+
 void SavedFinding::set_failure(const HuntCase& failed, const TestOutcome& outcome) {
   test = failed;
   has_private_files = outcome.record.seen.application.files.are_private;
   violations = violations_of(outcome);
   identities = identities_of(outcome);
+  has_older_identities = false;
   verdict = first_sentence_without_paths(outcome.why);
   trace = outcome.is_repeatable() ? outcome.record.repeatability.trace_hash : std::string();
 }
@@ -403,8 +415,9 @@ std::string to_text(const SavedFinding& finding) {
     text += trim(fmt::format("# {}: {}", key, value));
     text += '\n';
   };
-  const std::uint64_t older_format = finding.test.is_of_application() ? 2 : 1;
-  add("finding", finding.identities.empty() ? older_format : finding_format);
+  std::uint64_t format = finding.has_older_identities ? 3 : finding_format;
+  if (finding.identities.empty()) format = finding.test.is_of_application() ? 2 : 1;
+  add("finding", format);
   add("bruit", finding.version);
   add("violation", fmt::to_string(fmt::join(finding.violations, ",")));
   if (!finding.identities.empty())

@@ -16,7 +16,7 @@
 
 namespace bruit::workbench {
 
-inline constexpr std::uint64_t finding_format = 3;
+inline constexpr std::uint64_t finding_format = 4;
 
 struct SavedFinding {
   enum class Subject : std::uint8_t { program, server, strategy, application };
@@ -24,6 +24,7 @@ struct SavedFinding {
   std::string version{};               // of the bruit that wrote it
   std::set<std::string> violations{};  // as violations_of() names them; at least one
   std::set<std::string> identities{};  // of its failures (failure_key.h); none before version 3
+  bool has_older_identities = false;   // They are those of version 3, which has no origins.
   std::string verdict{};               // its first sentence
   Subject subject = Subject::program;
   std::string program{};           // its hash
@@ -42,6 +43,11 @@ struct SavedFinding {
   std::uint32_t original_fails = 0;  // of `other_seed_count`
 
   std::size_t search_line = 0;  // in the file that it was read from, for an error in a value
+
+  // Whether `identities` has what --ignore needs.
+  bool knows_identities() const { return !identities.empty() && !has_older_identities; }
+  // Without knows_identities(), it is true if nothing in the finding contradicts the key.
+  bool has_failure(FailureKey key) const;
 
   // Makes `failed` the test of the finding. The verdict loses its paths and special characters.
   void set_failure(const HuntCase& failed, const TestOutcome& outcome);

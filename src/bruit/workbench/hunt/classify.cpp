@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <utility>
 
 #include "bruit/workbench/basics/phrases.h"
@@ -62,6 +63,7 @@ bool is_remark(const Verdict::Finding& finding, const Verdict& verdict, const Hu
   if (test.application.checks_without_services) {
     return finding.kind == kinds::blind_check && finding.severity == Severity::warning;
   }
+  if (finding.kind == kinds::check_repeated) return finding.severity == Severity::note;
   if (finding.kind == kinds::load_failed) return verdict.validity() == Validity::valid;
   return finding.kind != kinds::never_held && finding.kind != kinds::disk_event &&
          finding.kind != kinds::interrupted && finding.kind != kinds::real_file;
@@ -123,6 +125,21 @@ IgnoredFailure ignored_failure_of(const Verdict::Finding& finding, const HuntCas
                                      test.nodes > 1 ? finding.struck_service : std::string()));
   }
   return failure;
+}
+
+// Only the first failed test of a step has a text. If that test is known, a new one needs the text.
+void pass_text_to_new_test(Verdict& verdict, const FailureKeys& failures) {
+  std::map<std::string, std::vector<std::string>> known_texts;  // by kind
+  for (Verdict::Finding& finding : verdict.findings) {
+    if (finding.severity != Severity::violation) continue;
+    if (!failures.contains(key_of(finding))) {
+      if (!finding.text.empty()) known_texts[finding.kind] = finding.text;
+    } else if (auto known = known_texts.extract(finding.kind); known && finding.text.empty()) {
+      finding.text = std::move(known.mapped());
+      finding.text.insert(finding.text.begin() + 1,
+                          "Its first failed test is known. The new failure is: " + finding.message);
+    }
+  }
 }
 
 class Classifier {
@@ -200,6 +217,9 @@ class Classifier {
   void conclude_without_failure() {
     if (!outcome_.ignored.empty() && !outcome_.has_ended_early())
       outcome_.kind = OutcomeKind::passed;
+    if (std::string why = outcome_.doubt_of_check(); !why.empty()) {
+      doubt(Doubt::other, std::move(why));
+    }
     if (test_.stage != SearchStage::probe && can_read_back(test_.workload) &&
         !test_.expected_reads) {
       note_unread_data();
@@ -250,7 +270,8 @@ class Classifier {
     const bool is_failed_pilot = test_.is_of_application() && is_pilot(test_.stage) &&
                                  verdict().validity() != Validity::valid;
     return is_failed_pilot || outcome_.has_violation() || outcome_.doubt != Doubt::other ||
-           verdict().find(finding_kinds::interrupted) != nullptr;
+           verdict().find(finding_kinds::interrupted) != nullptr ||
+           !outcome_.doubt_of_check().empty();
   }
 
   const HuntCase& test_;
@@ -274,6 +295,13 @@ std::string TestOutcome::text_of(std::string_view kind_of_finding) const {
   return finding == nullptr || finding->text.empty() ? std::string() : finding->text.front();
 }
 
+std::string TestOutcome::doubt_of_check() const {
+  const Verdict::Finding* const finding = record.verdict.find(finding_kinds::check_repeated);
+  if (finding == nullptr || finding->severity != Severity::doubt) return {};
+  // The control of a test that a search has interrupted shows nothing either way.
+  return finding->message.empty() ? "" : fmt::to_string(fmt::join(finding->text, "\n"));
+}
+
 TestOutcome classify(TestRecord record, const std::filesystem::path& folder, const HuntCase& test,
                      const SearchPolicy& policy) {
   return Classifier(std::move(record), test, policy).run(folder);
@@ -294,6 +322,7 @@ TestOutcome excuse(TestOutcome outcome, const FailureKeys& innocent, const std::
 std::string describe_failure(const TestOutcome& outcome, const HuntCase& test,
                              const LineKinds* usual) {
   Verdict verdict = outcome.record.verdict;
+  if (test.is_of_application()) pass_text_to_new_test(verdict, outcome.failures);
   std::erase_if(verdict.findings, [&](const Verdict::Finding& finding) {
     return test.is_of_application() && finding.severity == Severity::violation &&
            !outcome.failures.contains(key_of(finding));

@@ -74,6 +74,8 @@ struct TestOutcome {
   bool was_merely_stopped() const { return doubt == Doubt::merely_stopped; }
   bool has_ended_early() const { return record.verdict.early_end() != nullptr; }
   bool is_repeatable() const { return record.repeatability.is_repeatable; }
+  // Why an attempt of the check may have hidden a failure from the next; or an empty string.
+  std::string doubt_of_check() const;
   // The first sentence of its finding of this kind, or an empty string.
   std::string text_of(std::string_view kind_of_finding) const;
 };

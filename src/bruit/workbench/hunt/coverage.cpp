@@ -126,6 +126,9 @@ void SearchCoverage::add(const HuntCase& test, const TestOutcome& outcome, HuntP
     return;
   }
   if (outcome.never_began) ++progress.never_began;
+  if (std::string& doubt = progress.rounds.doubt_of_check; doubt.empty()) {
+    doubt = outcome.doubt_of_check();
+  }
   if (spared_real_file_.empty() &&
       outcome.record.verdict.find(finding_kinds::real_file) != nullptr) {
     spared_real_file_ = outcome.why;
@@ -169,8 +172,8 @@ void SearchCoverage::add_faults(const HuntCase& test, const TestOutcome& outcome
 
 std::vector<std::string> SearchCoverage::gaps(const HuntPlan& plan,
                                               const HuntProgress& progress) const {
-  std::vector<std::string> gaps{progress.rounds.blind_check, progress.rounds.leaked_state,
-                                spared_real_file_};
+  std::vector<std::string> gaps{progress.rounds.doubt_of_check, progress.rounds.blind_check,
+                                progress.rounds.leaked_state, spared_real_file_};
   std::erase(gaps, std::string());
   const bool is_command = plan.application && plan.application->is_command();
   if (is_command && progress.rounds.size > 0 && progress.rounds.disk_calls == 0) {

@@ -136,6 +136,7 @@ struct RoundProgress {
   bool awaits_blind_test = false;  // It is due, and has not ended.
   // Either makes a search without a finding inconclusive. Each is whole sentences, or empty.
   std::string blind_check{};
+  std::string doubt_of_check{};  // that of the first test that had one (TestOutcome)
   std::string leaked_state{};
 };
 
@@ -226,7 +227,8 @@ struct HuntResult {
   }
   // Whether it is inconclusive for a reason that more tests cannot remove.
   bool has_flawed_tests() const {
-    return !progress.rounds.blind_check.empty() || !progress.rounds.leaked_state.empty();
+    return !progress.rounds.blind_check.empty() || !progress.rounds.leaked_state.empty() ||
+           !progress.rounds.doubt_of_check.empty();
   }
   // Whether `progress.stopped` belongs to the result.
   bool has_stopped_test() const {

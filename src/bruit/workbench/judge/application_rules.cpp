@@ -58,6 +58,13 @@ class ApplicationJudge : ApplicationFindings {
     note_missed_changes();
     if (early_end) add_early_end(*std::move(early_end));
     add_context();
+    // The rules of segments may have acquitted the step.
+    std::erase_if(further_tests_, [this](const Verdict::Finding& test) {
+      return std::ranges::none_of(findings, [&](const Verdict::Finding& step) {
+        return step.kind == test.kind && step.severity == test.severity;
+      });
+    });
+    std::ranges::move(further_tests_, std::back_inserter(findings));
     note_restarts(*this);
     note_assertions();
     note_private_files();
@@ -187,9 +194,23 @@ class ApplicationJudge : ApplicationFindings {
                                     {fmt::format("The load failed {}.", cause_at(load.ended)),
                                      "The load " + describe_end_of(Step::load, load)});
     finding.operations = last_operation(Step::load);
-    finding.message = load.message;
-    finding.command = load.command;
+    identify(finding, load);
     has_quoted_load_ = true;
+  }
+
+  // Each further failed test is a failure of its own, so that a known one cannot hide it. The quote
+  // of `finding` covers them.
+  void identify(Verdict::Finding& finding, const CommandRun& run) {
+    finding.message = run.message;
+    finding.command = run.command;
+    finding.origin = run.origin;
+    for (const auto& [message, origin] : run.further_failures) {
+      further_tests_.push_back({.kind = finding.kind,
+                                .severity = finding.severity,
+                                .message = message,
+                                .command = run.command,
+                                .origin = origin});
+    }
   }
 
   void judge_check() {
@@ -212,8 +233,7 @@ class ApplicationJudge : ApplicationFindings {
                                      attempt + " " + describe_end_of(Step::check, last)});
     finding.operations = last_operation(Step::check);
     std::ranges::move(last_operation(Step::load), std::back_inserter(finding.operations));
-    finding.message = last.message;
-    finding.command = last.command;
+    identify(finding, last);
     // A load that broke off may have left data that the check trips over, so both are shown.
     const bool is_same_command = application.load.text == application.check.text;
     if (!record.load || (has_quoted_load_ && !is_same_command)) return;
@@ -250,8 +270,9 @@ class ApplicationJudge : ApplicationFindings {
                 : ", or a command may have failed before its last one")});
   }
 
-  // A check that clears its data has nothing left to compare at its next attempt. So each failure
-  // is quoted, although the check has passed in the end.
+  // A check that clears its data has nothing left to compare at its next attempt. The control shows
+  // whether the time alone would have made it pass. A pool that reconnects only after a failed
+  // query needs the first attempt too, but fails it with an error instead of wrong data.
   void judge_repetition() {
     const std::vector<CommandRun>& checks = record.checks;
     if (checks.size() < 2) return;
@@ -266,16 +287,32 @@ class ApplicationJudge : ApplicationFindings {
     const std::string sentence =
         fmt::format("The check passed only at attempt {}, {} after the first", checks.size(),
                     time_between(checks.front(), checks.back()));
-    if (!is_selected_failure(kind)) {
+    const std::optional<CommandRun>& control = record.control_check;
+    if (is_selected_failure(kind)) {
+      Verdict::Finding& finding =
+          add(kind, Severity::violation,
+              {fmt::format("The check failed at first {}.", cause_at(checks.front().ended)),
+               fmt::format("{}, which counts because of --fail-on {}. The first attempt {}",
+                           sentence, kind, describe_end_of(Step::check, checks.front()))});
+      finding.message = failures.front();
+      finding.origin = checks.front().origin;
+    } else if (control && (control->has_passed || control->met_server_error)) {
       add(kind, Severity::note, {fmt::format("{}. It had failed: {}", sentence, message)}).message =
           message;
-      return;
+    } else if (control) {
+      add(kind, Severity::doubt,
+          {fmt::format("The check passed only because an earlier attempt had changed something {}.",
+                       cause_at(checks.front().ended)),
+           fmt::format("{}. In a control, a first attempt at that time {}", sentence,
+                       describe_end_of(Step::check, *control)),
+           "Let the check only read, so that it neither clears nor repairs what it compares. To "
+           "count its first attempt, add --fail-on check-repeated."})
+          .message = gist_of(*control);
+    } else {
+      add(kind, Severity::doubt,
+          {fmt::format("{}, and its control ended before the check. It had failed: {}", sentence,
+                       message)});
     }
-    add(kind, Severity::violation,
-        {fmt::format("The check failed at first {}.", cause_at(checks.front().ended)),
-         fmt::format("{}, which counts because of --fail-on {}. The first attempt {}", sentence,
-                     kind, describe_end_of(Step::check, checks.front()))})
-        .message = failures.front();
   }
 
   void note_late_check() {
@@ -308,6 +345,7 @@ class ApplicationJudge : ApplicationFindings {
       const std::string& service = application.hosts[fatal->host].service;
       end.message = fatal->host == step_host ? run.message : service + ": " + gist_of(run);
       end.command = run.command;
+      if (!run.message.empty()) end.origin = run.origin;
     }
     findings.push_back(std::move(end));
   }
@@ -396,6 +434,7 @@ class ApplicationJudge : ApplicationFindings {
     }
   }
 
+  std::vector<Verdict::Finding> further_tests_;
   bool has_quoted_load_ = false;
   bool has_named_unshared_files_ = false;
 };

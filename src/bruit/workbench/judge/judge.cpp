@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "bruit/core/duration.h"
@@ -98,6 +99,7 @@ class Judge {
       const bool is_due_to_outages = doubt_outages(futile);
       if (!is_due_to_outages) judge_successes(futile, /*by_chance=*/false);
       judge_history();
+      if (policy_.is_complete) judge_final_reads();
       if (evidence_.recovery != nullptr) judge_recovery(*evidence_.recovery);
       if (evidence_.read_back != nullptr) judge_read_back(*evidence_.read_back);
       judge_availability();
@@ -223,6 +225,7 @@ class Judge {
       return each.conduct == Conduct::invented_value;
     };
     if (std::ranges::none_of(evidence_.conduct, is_invented)) return false;
+    if (policy_.is_complete) return true;  // judge_conduct() reports it.
     add(to_string(Conduct::invented_value), Severity::violation,
         {"A read returned a value that no transaction wrote."});
     return true;
@@ -233,7 +236,7 @@ class Judge {
     if (result.validity == Validity::valid) return;
     if (result.set_full && !result.set_full->lost.empty()) return judge_lost_values(result);
     if (result.validity == Validity::unknown) {
-      if (policy_.requires_proof && judge_past_exceptions()) return;
+      if ((policy_.requires_proof || policy_.is_complete) && judge_past_exceptions()) return;
       add(finding_kinds::unchecked_history, Severity::doubt,
           reasons_of(options_.workload, result, evidence_.history, speakers_));
     } else if (result.lacks_dependencies) {
@@ -363,11 +366,12 @@ class Judge {
   }
 
   void note_unchecked_operations() {
+    const Severity severity = policy_.is_complete ? Severity::doubt : Severity::note;
     if (was_nothing_compared(options_.workload, evidence_.history)) {
-      add(finding_kinds::no_final_read, Severity::note,
+      add(finding_kinds::no_final_read, severity,
           {"No final read succeeded, so no sum was compared."});
     } else if (is_final_set_unread()) {
-      add(finding_kinds::no_final_read, Severity::note,
+      add(finding_kinds::no_final_read, severity,
           {"No final read succeeded, so nothing shows that the nodes have kept their values."});
     }
     if (policy_.allows_failures) note_allowed_failures();
@@ -390,9 +394,15 @@ class Judge {
     bool has_named_flag = false;
     for (const KindOfFinding& kind : merge_nodes(evidence_.conduct)) {
       const std::string_view name = to_string(kind.conduct);
+      const bool is_proof = policy_.is_complete && proves_wrong_data(kind.conduct);
+      if (is_proof && kind.conduct != Conduct::empty_read) {
+        add_wrong_data(kind);
+        continue;
+      }
       const bool is_warning = is_breach(kind.conduct);
       add(name, is_warning ? Severity::warning : Severity::note, {describe(kind, options_.nodes)});
-      if (!policy_.fails(kind.conduct) || (evidence_.early_end && needs_whole_run(kind.conduct))) {
+      if (!(is_proof || policy_.fails(kind.conduct)) ||
+          (evidence_.early_end && needs_whole_run(kind.conduct))) {
         continue;
       }
       if (kind.conduct == Conduct::empty_read) {
@@ -408,6 +418,14 @@ class Judge {
         add(name, Severity::violation, {"With --strict a warning makes a test invalid."});
       }
     }
+  }
+
+  // A counter that is wrong early is mostly wrong in the end too, and that is one bug.
+  void add_wrong_data(const KindOfFinding& kind) {
+    const bool is_sum = kind.conduct == Conduct::impossible_sum;
+    if (is_sum && verdict_.find(finding_kinds::wrong_sum) != nullptr) return;
+    add(is_sum ? finding_kinds::wrong_sum : to_string(kind.conduct), Severity::violation,
+        {describe(kind, options_.nodes)});
   }
 
   void add_empty_read(const KindOfFinding& kind) {
@@ -427,7 +445,30 @@ class Judge {
     add(finding_kinds::empty_read, Severity::violation, std::move(text)).operations = named(cited);
   }
 
+  void judge_final_reads() {
+    if (!evidence_.checked.workload.set_full) return;
+    const History& history = evidence_.history;
+    const std::vector<IncompleteRead> reads = find_incomplete_final_reads(history);
+    if (reads.empty() || verdict_.find(finding_kinds::lost_value) != nullptr) return;
+    const auto& [element, acknowledged, read] = reads.front();
+    add_lost_value(history.elements.text(element),
+                   cluster_of(options_).node_of(history.ops[read].process),
+                   std::array{Citation{.index = history.ops[acknowledged].index},
+                              Citation{.index = history.ops[read].index}});
+  }
+
   // The same loss is a `lost-value` for Maelstrom if that node is read last, so it has that kind.
+  void add_lost_value(std::string_view value, std::uint32_t node, std::span<const Citation> cited) {
+    Verdict::Finding& finding = add(
+        finding_kinds::lost_value, Severity::violation,
+        {fmt::format("Value {} was lost on {}: only the final reads of other nodes returned it.",
+                     value, options_.nodes[node]),
+         "Maelstrom's checker misses this loss, because another node was read later."});
+    finding.operations = named(cited);
+    finding.may_be_slowness = true;
+  }
+
+  // With --fail-on last-read-lacks, the value need not have been acknowledged.
   void add_loss_on_one_node(const KindOfFinding& kind) {
     if (evidence_.early_end || verdict_.find(finding_kinds::lost_value) != nullptr) return;
     const History& history = evidence_.history;
@@ -448,14 +489,7 @@ class Judge {
     cite_first([&](const Op& op) {
       return op.type == OpType::ok && op.final && cluster_of(options_).node_of(op.process) == node;
     });
-    Verdict::Finding& finding = add(
-        finding_kinds::lost_value, Severity::violation,
-        {fmt::format("Value {} was lost on {}: only the final reads of other nodes returned it.",
-                     kind.example, options_.nodes[node]),
-         "Maelstrom's checker misses this loss, which counts here because of --fail-on "
-         "last-read-lacks."});
-    finding.operations = named(cited);
-    finding.may_be_slowness = true;
+    add_lost_value(kind.example, node, cited);
   }
 
   // The reason quotes the node's log in lines of its own, which are already fit to be shown.
@@ -502,12 +536,10 @@ bool Policy::fails(Conduct conduct) const {
 }
 
 Policy policy_of(const TestOptions& options) {
-  Policy policy{.is_strict = options.strict,
-                .fails_on = options.fails_on,
-                .allows_failures = options.allows_failures,
-                .requires_proof = options.requires_proof};
-  if (!options.server.empty()) policy.fails_on.emplace_back(finding_kinds::empty_read);
-  return policy;
+  return {.is_strict = options.strict,
+          .fails_on = options.fails_on,
+          .allows_failures = options.allows_failures,
+          .requires_proof = options.requires_proof};
 }
 
 CheckerResults check_run(const Engine& engine) {
@@ -516,6 +548,19 @@ CheckerResults check_run(const Engine& engine) {
                                           options.availability, options.consistency_models);
   checked.stats.allows_failures = options.allows_failures;
   return checked;
+}
+
+// An empty read has a clearer text than the cycle of operations that it causes.
+void complete_check(const Engine& engine, std::span<const Finding> conduct, CheckResult& result) {
+  const TestOptions& options = engine.options();
+  const bool has_more_rules =
+      has_transactions(options.workload) ||
+      (options.workload == Workload::lin_kv &&
+       std::ranges::count(conduct, Conduct::empty_read, &Finding::conduct) == 0);
+  if (!has_more_rules || result.validity == Validity::invalid) return;
+  CheckResult whole = check_history(options.workload, engine.history(), options.consistency_models,
+                                    Rigor::complete);
+  if (whole.validity == Validity::invalid && !whole.lacks_dependencies) result = std::move(whole);
 }
 
 Evidence evidence_of(const Engine& engine, const CheckerResults& checked) {

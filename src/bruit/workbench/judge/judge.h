@@ -26,6 +26,9 @@ struct Policy {
   std::vector<std::string> fails_on{};  // --fail-on: the warnings of these kinds are
   bool allows_failures = false;         // --allow-failures: one successful operation is enough
   bool requires_proof = false;          // --require-proof: missing evidence is no violation
+  // --complete: proof of wrong data is a violation, and so is a final read that lacks an
+  // acknowledged value. A run without a successful final read is inconclusive.
+  bool is_complete = false;
   // Only simulations have the next two, which no flag sets.
   // A value of Evidence::is_unavoidable_loss does not count as lost.
   bool excuses_unavoidable_losses = false;
@@ -36,7 +39,7 @@ struct Policy {
   bool fails(Conduct conduct) const;
 };
 
-// A test with servers always fails on an empty read, which is how a server shows lost data.
+// Without `is_complete`, because a simulation has its invariants instead.
 Policy policy_of(const TestOptions& options);
 
 struct ApplicationEvidence;
@@ -66,6 +69,8 @@ struct Evidence {
 
 // Runs the checkers that the options of the finished engine ask for.
 CheckerResults check_run(const Engine& engine);
+// Replaces the workload's result by that of its complete check, if only that one finds a violation.
+void complete_check(const Engine& engine, std::span<const Finding> conduct, CheckResult& result);
 // The evidence that every run has. The caller adds what its own observers have seen.
 Evidence evidence_of(const Engine& engine, const CheckerResults& checked);
 

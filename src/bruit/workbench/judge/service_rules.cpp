@@ -39,6 +39,7 @@ Verdict::Finding& add_for_service(ApplicationFindings& verdict, std::string_view
   finding.node = verdict.hosts[host];
   finding.time = run.ended - verdict.evidence.load_began;
   finding.message = fmt::format("{}: {}", verdict.application.hosts[host].service, gist_of(run));
+  if (!run.message.empty() && !run.has_passed) finding.origin = run.origin;
   return finding;
 }
 

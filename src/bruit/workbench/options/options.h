@@ -204,6 +204,8 @@ struct TestOptions {
   // With real processes: time in which every node waits for input, and nothing else, is left out.
   bool skip_waiting = false;
   bool strict = false;  // breaches of conduct (warnings/conduct.h) make a test invalid
+  // A test of programs also checks what Maelstrom's checkers ignore (judge/judge.h).
+  bool complete = true;
   bool log_stderr = false;
   bool log_net_send = false;
   bool log_net_recv = false;

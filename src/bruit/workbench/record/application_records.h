@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -12,6 +13,20 @@
 #include "bruit/core/time.h"
 
 namespace bruit::workbench {
+
+// Where a failure has arisen. It tells apart two failures with the same words, and never has the
+// number of a line.
+struct FailureOrigin {
+  std::string test{};    // its name, as the runner has printed it
+  std::string source{};  // the failing lines of code, if the output has them
+
+  friend auto operator<=>(const FailureOrigin&, const FailureOrigin&) = default;
+};
+
+struct CommandFailure {
+  std::string message{};
+  FailureOrigin origin{};
+};
 
 // One run of a step's or a service's command that has ended.
 struct CommandRun {
@@ -28,6 +43,9 @@ struct CommandRun {
   std::string short_quote{};  // in the same form: only the lines that tell why it failed
   // Of a step with several commands: the one that has failed, if the shell has told that.
   std::string command{};
+  FailureOrigin origin{};                          // of `message`
+  std::vector<CommandFailure> further_failures{};  // the other failed tests of a step
+  bool met_server_error = false;                   // of a step, as ServerErrors::has_any()
 };
 
 struct ServiceExits {
@@ -106,8 +124,9 @@ struct ApplicationRecord {
   std::optional<CommandRun> first_load{};  // set if a rest has followed it
   bool is_rest_cut_short = false;          // because the services were busy
   std::vector<CommandRun> checks{};
-  std::vector<CommandRun> late_checks{};  // They follow those that decide the verdict.
-  std::vector<ServiceExits> exits{};      // of the hosts that had any
+  std::vector<CommandRun> late_checks{};      // They follow those that decide the verdict.
+  std::optional<CommandRun> control_check{};  // as run_check_control() returns it
+  std::vector<ServiceExits> exits{};          // of the hosts that had any
   std::vector<AssertionRecord> assertions{};
   std::uint64_t uncounted_assertions = 0;   // beyond the limit; none of them was violated
   std::uint64_t unreadable_assertions = 0;  // lines that were damaged or too long

@@ -26,7 +26,7 @@ std::string family_of(const std::string& kind) {
 FailureKey key_of(const Verdict::Finding& finding) {
   const bool is_silent = finding.command.empty() && finding.message.empty();
   return {family_of(finding.kind), finding.command, shape_of_message(finding.message),
-          is_silent ? finding.struck_service : std::string()};
+          is_silent ? finding.struck_service : std::string(), finding.origin};
 }
 
 bool has_key_like(const FailureKeys& keys, const FailureKey& key) {
@@ -34,8 +34,10 @@ bool has_key_like(const FailureKeys& keys, const FailureKey& key) {
 }
 
 std::string identity_of(const FailureKey& key) {
-  const std::string text =
-      fmt::format("{}\n{}\n{}\n{}", key.kind, key.command, key.shape, key.service);
+  std::string text = fmt::format("{}\n{}\n{}\n{}", key.kind, key.command, key.shape, key.service);
+  if (key.origin != FailureOrigin()) {
+    text += fmt::format("\n{}\n{}", key.origin.test, key.origin.source);
+  }
   return fmt::format("{:016x}", core::fnv1a(std::string_view(text)));
 }
 

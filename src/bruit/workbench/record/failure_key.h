@@ -18,10 +18,12 @@ struct FailureKey {
   // That the first fault has struck. One bug is often reached by several faults, so this is set
   // only if the failure has neither a command nor a message.
   std::string service{};
+  FailureOrigin origin{};
 
   // Whether a test with other faults, or with none, has failed in the same way.
   bool is_like(const FailureKey& other) const {
-    return kind == other.kind && command == other.command && shape == other.shape;
+    return kind == other.kind && command == other.command && shape == other.shape &&
+           origin == other.origin;
   }
   friend auto operator<=>(const FailureKey&, const FailureKey&) = default;
 };
@@ -30,8 +32,8 @@ using FailureKeys = std::set<FailureKey>;
 FailureKey key_of(const Verdict::Finding& finding);
 bool has_key_like(const FailureKeys& keys, const FailureKey& key);
 
-// The 16 hexadecimal digits by which findings store the key. A change of this hash, or of
-// shape_of_message(), makes --ignore miss the findings that users have kept.
+// The 16 hexadecimal digits by which findings store the key. A change of this hash, of
+// shape_of_message() or of what CommandOutput chooses needs a new version of findings.
 std::string identity_of(const FailureKey& key);
 
 }  // namespace bruit::workbench

@@ -29,6 +29,11 @@ void each_field(Of<LinkRate> auto& value, auto& field) {
   field("storm", value.storm);
 }
 
+void each_field(Of<FailureOrigin> auto& value, auto& field) {
+  field("test", value.test);
+  field("source", value.source);
+}
+
 void each_field(Of<Verdict::Finding> auto& value, auto& field) {
   field("kind", value.kind);
   field("severity", value.severity);
@@ -42,6 +47,7 @@ void each_field(Of<Verdict::Finding> auto& value, auto& field) {
   field("rate", value.rate);
   field("command", value.command);
   field("struck_service", value.struck_service);
+  field("origin", value.origin);
 }
 
 void each_field(Of<QuotedLine> auto& value, auto& field) {

@@ -95,6 +95,7 @@ struct Verdict {
     std::optional<LinkRate> rate{};  // of a storm
     std::string command{};           // as CommandRun::command
     std::string struck_service{};    // by the first fault of an application
+    FailureOrigin origin{};          // of `message`
   };
   // What an application's faults were, and what its services logged around them.
   struct Story {

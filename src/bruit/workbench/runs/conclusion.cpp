@@ -64,6 +64,9 @@ class Conclusion {
     CheckerResults checked = check_run(engine_);
     if (simulated != nullptr) find_dead(checked.workload.set_full, simulated->checker);
     const std::vector<Finding> conduct = find_conduct(checked);
+    Policy policy = policy_of(options);
+    policy.is_complete = options.complete && programs_ != nullptr;
+    if (policy.is_complete) complete_check(engine_, conduct, checked.workload);
     const std::optional<VirtualTimeReport>& virtual_time = run.timing.virtual_time;
     observe(virtual_time);
     Evidence evidence = evidence_of(engine_, checked);
@@ -82,7 +85,7 @@ class Conclusion {
       evidence.application = &*application;
       extra.set("application", to_edn(application->record, options));
     }
-    record_.verdict = judge(evidence, policy_of(options));
+    record_.verdict = judge(evidence, policy);
     if (virtual_time && record_.verdict.validity() == Validity::invalid) {
       // A correct program loses unsynced writes too, so these are shown only beside a violation.
       add_disk_events(virtual_time->disk_events, engine_.options().nodes, record_.verdict);
@@ -184,7 +187,8 @@ class Conclusion {
       }
     }
     const Verdict::Finding* const empty_read = verdict.find(finding_kinds::empty_read);
-    if (!options.server.empty() && empty_read != nullptr) {
+    if (!options.server.empty() && empty_read != nullptr &&
+        empty_read->severity == Severity::violation) {
       extra.set("servers", Edn::map({{"valid?", false}, {"why", empty_read->text.front()}}));
     }
     if (const auto& check = engine_.recovery_check(); check && !engine_.early_end()) {

@@ -10,6 +10,7 @@
 #include "bruit/workbench/engine/virtual_time.h"
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/options/application.h"
+#include "bruit/workbench/runs/check_control.h"
 #include "bruit/workbench/runs/conclusion.h"
 #include "bruit/workbench/runs/repeat_check.h"
 #include "bruit/workbench/runs/sandboxed_run.h"
@@ -103,6 +104,10 @@ TestRun run_test(const TestOptions& options, const Program& program,
     report.set_trace_hash(hash.value());
     if (repeat && (!engine.early_end() || engine.early_end()->is_repeatable())) {
       observed.second_run_differs = repeat->run_again(program, report, on_progress, stop);
+    }
+    if (auto& record = report.application; record && needs_check_control(options, *record)) {
+      record->control_check = run_check_control(options, *record, program,
+                                                store.folder() / "control", on_progress, stop);
     }
     report.add_to(extra);
     observed.record = {.seen = std::exchange(report.seen, {}), .repeatability = report.repeatability()};

@@ -41,7 +41,9 @@ struct Shown {
 class ReadCheck {
   struct Element {
     std::uint32_t listed_by = 0;  // number of the last read that listed it
-    bool broadcast = false;       // its addition has begun
+    std::int32_t attempts = 0;    // to add it, in the whole history, that have not failed
+    bool broadcast = false;       // its addition has begun, and does not fail
+    bool has_failed = false;      // an attempt has
   };
 
  public:
@@ -50,10 +52,19 @@ class ReadCheck {
         cluster_(cluster),
         findings_(findings),
         elements_(history.elements.size()),
-        shown_(cluster.nodes) {}
+        shown_(cluster.nodes) {
+    for (const Op& op : history.ops) {
+      const auto* element = std::get_if<ElementId>(&op.value);
+      if (element == nullptr || !is_addition(op)) continue;
+      if (op.type == OpType::invoke) ++elements_[*element].attempts;
+      if (op.type != OpType::fail) continue;
+      --elements_[*element].attempts;
+      elements_[*element].has_failed = true;
+    }
+  }
 
   void on_kill(std::uint32_t node) { shown_[node] = {}; }
-  void on_addition(ElementId element) { elements_[element].broadcast = true; }
+  void on_addition(ElementId element) { elements_[element].broadcast = elements_[element].attempts > 0; }
 
   // `begun` and `ended` are positions in the history.
   void on_read(std::size_t begun, std::size_t ended, const ElementList& list) {
@@ -111,8 +122,11 @@ class ReadCheck {
   void add(Conduct conduct, std::uint32_t node, ElementId element, std::size_t read) {
     findings_.add(conduct, node, [&] {
       const Op& op = history_.ops[read];
-      const std::string kind =
+      std::string kind =
           conduct == Conduct::phantom ? mistaken_kind(history_.elements, element) : std::string();
+      if (conduct == Conduct::phantom && elements_[element].has_failed) {
+        kind = "A node had replied to its addition with an error that rules out any effect";
+      }
       return fmt::format("{}, in a read of process {} {}{}{}", history_.elements.text(element),
                          op.process.id, at_time(op.time), kind.empty() ? "" : ". ", kind);
     });
@@ -170,7 +184,7 @@ struct Wording {
   Example example = Example::is_first;
 };
 
-constexpr std::array<Wording, 37> wordings{{
+constexpr std::array<Wording, 38> wordings{{
     {"duplicate", "returned a value more than once in", "read(s)"},
     {"phantom", "returned a value that was never broadcast in", "read(s)"},
     {"vanished", "no longer returned", "value(s) that earlier reads had returned"},
@@ -197,6 +211,7 @@ constexpr std::array<Wording, 37> wordings{{
     {"offset-invented", "returned", "committed offset(s) that no client had committed"},
     {"poll-below", "returned", "message(s) below the requested offset"},
     {"unread-tail", "did not return the end of", "log(s) within ten seconds of final polls"},
+    {"impossible-sum", "returned a sum that no additions until then allow in", "read(s)"},
     {"mostly-refused", "failed", "operation(s) without a fault, so few results could be checked",
      Example::is_whole},
     {"final-read-refused", "failed", "final read(s), so the final state was not checked",
@@ -272,6 +287,13 @@ std::string names_of(std::span<const std::uint32_t> some, std::span<const std::s
 std::string_view to_string(Conduct conduct) { return wording(conduct).name; }
 
 bool is_breach(Conduct conduct) { return conduct < Conduct::late_answer; }
+
+bool proves_wrong_data(Conduct conduct) {
+  constexpr std::array proofs{Conduct::phantom,           Conduct::empty_read,
+                              Conduct::other_transaction, Conduct::invented_value,
+                              Conduct::offset_invented,   Conduct::impossible_sum};
+  return std::ranges::count(proofs, conduct) > 0;
+}
 
 std::vector<std::string> breach_names() {
   std::vector<std::string> names;

@@ -3,7 +3,7 @@
 //
 // What Maelstrom's verdict rests on can be bent: by reads that list what nobody broadcast or list
 // it twice, by values that come and go, by acknowledgements that are held back until the value is
-// everywhere. Such breaches are warnings, and failures with --strict. Remarks never fail a test:
+// everywhere. Such breaches are warnings, unless they prove wrong data or --strict is given. Remarks never fail a test:
 // what they tell is in Maelstrom's verdict already, or has another cause than the node. The exact
 // definition of each warning is in docs/workbench/results.md.
 //
@@ -51,6 +51,7 @@ enum class Conduct : std::uint8_t {
   offset_invented,    // a committed offset that nobody had committed
   poll_below,         // a message below the offset that was asked for
   unread_tail,        // a log that a client could not poll to its end in ten seconds of quiet
+  impossible_sum,     // a read before the final ones, beyond all that was added until then
   // Breaches in a valid run of programs: work that the node has skipped (engine/skipped_work.h).
   mostly_refused,      // most operations of one kind failed, although no fault was active
   final_read_refused,  // it replied to earlier reads, but to the final ones with errors
@@ -71,6 +72,8 @@ enum class Conduct : std::uint8_t {
 // "duplicate", "acknowledgement-held-back", ...: as results.edn has it.
 std::string_view to_string(Conduct conduct);
 bool is_breach(Conduct conduct);
+// Whether no correct node could have returned such data, however stale its state is.
+bool proves_wrong_data(Conduct conduct);
 std::vector<std::string> breach_names();
 
 // In the place of a node: it is not known which one it was.

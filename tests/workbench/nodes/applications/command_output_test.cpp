@@ -76,7 +76,7 @@ TEST(CommandOutput, TheNameOfAFailedTestGetsItsReason) {
             "FAIL: test_a - AssertionError: no mail");
   EXPECT_EQ(message_of({"--- FAIL: TestA (0.00s)", "    --- FAIL: TestA/s (0.00s)",
                         "        a_test.go:3: no mail", "FAIL"}),
-            "--- FAIL: TestA (0.00s) - a_test.go:3: no mail");
+            "--- FAIL: TestA/s (0.00s) - a_test.go:3: no mail");
   EXPECT_EQ(message_of({"=== RUN   TestA", "    a_test.go:3: no mail", "--- FAIL: TestA"}),
             "--- FAIL: TestA - a_test.go:3: no mail");
   EXPECT_EQ(message_of({"not ok 1 - a", "  ---", "  error: 'no mail'", "  code: 'ERR_ASSERTION'"}),
@@ -85,7 +85,7 @@ TEST(CommandOutput, TheNameOfAFailedTestGetsItsReason) {
             "not ok 1 - a - no mail");
   EXPECT_EQ(message_of({"FAIL ./a.test.js", "  \u25cf Console", "    started", "  \u25cf orders",
                         "", "    expect(received).toBe(expected)", "    Expected: 2"}),
-            "FAIL ./a.test.js - orders - expect(received).toBe(expected)");
+            "orders - expect(received).toBe(expected)");
 }
 
 TEST(CommandOutput, AMessageGetsNoReasonOfAnotherTest) {

@@ -165,11 +165,6 @@ std::string describe_remarks(const Remarks& remarks, bool is_strict) {
     text += "Never held: " + workbench::enumerate(never, never_held_max) + "\n";
   }
   text += describe_remark_kinds("The tests had notes", notes);
-  if (had_repeated_checks) {
-    text +=
-        "A check may fail while the application recovers. But if yours clears or repairs its data, "
-        "its next attempt hides a loss. In that case add --fail-on check-repeated.\n";
-  }
   return text +
          describe_remark_kinds(heading_of_warnings(remarks.warnings, is_strict), remarks.warnings);
 }

@@ -1,6 +1,8 @@
 #include "bruit/workbench/check/set/set_full.h"
 
 #include <algorithm>
+#include <map>
+#include <span>
 #include <cmath>
 #include <limits>
 #include <stdexcept>
@@ -285,6 +287,29 @@ Edn to_edn(const SetFullResult& result, const History& history) {
   map.set("never-read", list_to_edn(result.never_read));
   map.set("duplicated", EdnMap{});
   return map;
+}
+
+std::vector<IncompleteRead> find_incomplete_final_reads(const History& history) {
+  std::vector<IncompleteRead> additions;
+  std::map<std::int64_t, std::size_t> required;  // so many additions precede each open operation
+  std::vector<IncompleteRead> found;
+  for (std::size_t position = 0; position < history.ops.size(); ++position) {
+    const Op& op = history.ops[position];
+    if (op.process.is_nemesis()) continue;
+    if (op.type == OpType::invoke) required[op.process.id] = additions.size();
+    if (op.type != OpType::ok) continue;
+    const auto* const element = std::get_if<ElementId>(&op.value);
+    if (element != nullptr && is_addition(op)) additions.push_back({*element, position});
+    const auto* const list = std::get_if<ElementList>(&op.value);
+    if (list == nullptr || !op.final) continue;
+    std::vector<bool> is_listed(history.elements.size());
+    for (const ElementId each : *list) is_listed[each] = true;
+    const auto earlier = std::span(additions).first(required[op.process.id]);
+    const auto missing =
+        std::ranges::find_if(earlier, [&](const auto& each) { return !is_listed[each.element]; });
+    if (missing != earlier.end()) found.push_back({missing->element, missing->acknowledged, position});
+  }
+  return found;
 }
 
 }  // namespace bruit::workbench

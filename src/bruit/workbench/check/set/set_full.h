@@ -39,6 +39,17 @@ std::optional<LatencyQuantiles> latency_quantiles(std::vector<std::chrono::milli
 // The operation adds a value: `broadcast`, or `add` of g-set.
 inline bool is_addition(const Op& op) { return op.f == "broadcast" || op.f == "add"; }
 
+// A final read that lacks a value which was acknowledged before the read began. set-full accepts it
+// if a later read has the value, although that is the read of another node.
+struct IncompleteRead {
+  ElementId element = 0;
+  std::size_t acknowledged = 0;  // These are the positions of two completions in History::ops.
+  std::size_t read = 0;
+};
+// In the order of the history, each with the first value that it lacks. A final read costs the
+// number of values.
+std::vector<IncompleteRead> find_incomplete_final_reads(const History& history);
+
 // A stable value that some read missed after it was known.
 struct StaleElement {
   ElementId element = 0;

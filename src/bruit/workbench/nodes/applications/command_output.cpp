@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <cstddef>
+#include <utility>
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/typed_text.h"
@@ -11,17 +12,12 @@
 namespace bruit::workbench {
 namespace {
 
-bool names_failed_test(std::string_view line) {
-  return line.starts_with("not ok") || line.starts_with("--- FAIL") || line.starts_with("FAIL");
-}
-
 // Only the wording of a verdict and the grouping of failures depend on this guess. The exit status
 // alone decides whether a command has failed.
 int rank_as_failure(std::string_view line) {
   constexpr std::array parts{"Error: ", "Exception: ", "AssertionError ["};
   const auto is_part = [&](const char* part) { return line.find(part) < line.size(); };
-  if (line.starts_with("FAILED (")) return 0;  // It only counts the failures.
-  if (names_failed_test(line) || line.starts_with("E   ") || line.starts_with("panic:")) return 2;
+  if (line.starts_with("E   ") || line.starts_with("panic:")) return 2;
   return std::ranges::any_of(parts, is_part) ? 1 : 0;
 }
 
@@ -39,33 +35,9 @@ void CommandOutput::add_line(std::string_view line) {
   const std::string_view text = trim(line);
   if (text.empty()) return;
   const int rank = std::max(rank_as_failure(text), is_exception ? 1 : 0);
-  add(line, rank, /*replaces_equal=*/false);
-  look_for_reason(text, rank);
-}
-
-// It knows an exception, and the layouts of `go test`, of TAP and of Jest.
-void CommandOutput::look_for_reason(std::string_view text, int rank) {
-  const auto take = [&](std::string_view part, Reason next) {
-    reason_.append(" - ").append(excerpt(part));
-    reason_state_ = next;
-  };
-  const bool is_of_go = text.find("_test.go:") < text.find(' ');
-  if (failure_number_ == line_count_) {
-    const bool names_test = names_failed_test(text);
-    reason_state_ = names_test ? Reason::sought : Reason::not_sought;
-    if (names_test && !line_of_go_.empty()) take(line_of_go_, Reason::not_sought);
-  } else if (reason_state_ == Reason::not_sought) {
-    if (is_of_go) line_of_go_ = text;
-    if (text.starts_with("--- PASS") || text.starts_with("--- SKIP")) line_of_go_.clear();
-  } else if (text.starts_with("error: |")) {
-    reason_state_ = Reason::in_next_line;
-  } else if (reason_state_ == Reason::in_next_line || rank == 1 || is_of_go ||
-             text.starts_with("error: ") || text.starts_with("panic:")) {
-    take(text, Reason::not_sought);
-  } else if (constexpr std::string_view bullet = "\u25cf ";
-             text.starts_with(bullet) && text.substr(bullet.size()) != "Console") {
-    take(text.substr(bullet.size()), Reason::in_next_line);
-  }
+  const bool names_test = tests_.add_line(line, /*is_error=*/rank == 1);
+  source_.add_line(line);
+  add(line, names_test ? 2 : rank, /*replaces_equal=*/false);
 }
 
 // Java and Node.js print the causes of an error after it, and Python before it.
@@ -73,14 +45,21 @@ void CommandOutput::add_service_line(std::string_view line, core::Time now) {
   constexpr std::chrono::seconds shutdown_time(1);
   const std::string lower = ascii_lower(trim(line));
   if (lower.empty()) return;
+  is_of_service_ = true;
   if (now - failure_time_ > shutdown_time) {
     failure_rank_ = 0;
     failure_lines_.clear();
+    fatal_source_.clear();
   }
-  int rank = std::max(rank_as_failure(trim(line)), lower.find("fatal") < lower.size() ? 1 : 0);
+  source_.add_line(line);
+  const bool is_fatal = lower.find("fatal") < lower.size() || trim(line).starts_with("FAIL");
+  int rank = std::max(rank_as_failure(trim(line)), is_fatal ? 1 : 0);
   if (lower.starts_with("caused by") || lower.starts_with("[cause]")) rank = 0;
   add(line, rank, /*replaces_equal=*/rank > 0);
-  if (failure_number_ == line_count_) failure_time_ = now;
+  if (failure_number_ == line_count_) {
+    failure_time_ = now;
+    fatal_source_ = std::exchange(source_, {}).text();
+  }
   last_time_ = now;
 }
 
@@ -107,10 +86,23 @@ void CommandOutput::add(std::string_view line, int rank, bool replaces_equal) {
 
 std::string CommandOutput::message() const {
   if (last_lines_.empty()) return {};
+  if (const std::vector tests = tests_.failures(); !tests.empty()) return tests.front().message;
   std::string_view line =
       trim(failure_lines_.empty() ? last_lines_.back() : failure_lines_.front());
   if (line.starts_with("E   ")) line = trim(line.substr(1));
-  return std::string(line) + reason_;
+  return std::string(line);
+}
+
+FailureOrigin CommandOutput::origin() const {
+  const std::vector tests = tests_.failures();
+  if (!tests.empty() && !tests.front().origin.test.empty()) return tests.front().origin;
+  return {.source = is_of_service_ ? fatal_source_ : source_.text()};
+}
+
+std::vector<CommandFailure> CommandOutput::further_failures() const {
+  std::vector tests = tests_.failures();
+  if (!tests.empty()) tests.erase(tests.begin());
+  return tests;
 }
 
 std::string CommandOutput::quote() const {

@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "bruit/core/time.h"
+#include "bruit/workbench/nodes/applications/failed_tests.h"
+#include "bruit/workbench/nodes/applications/failing_source.h"
 
 namespace bruit::workbench {
 
@@ -26,10 +28,13 @@ class CommandOutput {
   // As message(), for a service that has ended now. It is empty if its last words are too old.
   std::string last_words(core::Time now) const;
 
-  // The first line that names a failure, or else the last line. Test runners end with statistics,
-  // so the last line alone would rarely tell two failures apart. A line that only names a failed
-  // test gets its reason appended, because one test can fail in many ways. It is fit to be shown.
+  // The first failed test with its reason, or else the first line that names a failure, or else the
+  // last line. It is fit to be shown.
   std::string message() const;
+  // Of message(), and of last_words() if that is not empty.
+  FailureOrigin origin() const;
+  // The failed tests after the first.
+  std::vector<CommandFailure> further_failures() const;
   // As CommandRun::quote. If the message precedes the last lines, the quote begins with it.
   std::string quote() const;
   // As CommandRun::short_quote: the message and what follows it, or the error that follows a long
@@ -37,10 +42,7 @@ class CommandOutput {
   std::string short_quote() const;
 
  private:
-  enum class Reason : std::uint8_t { not_sought, sought, in_next_line };
-
   void add(std::string_view line, int rank, bool replaces_equal);
-  void look_for_reason(std::string_view text, int rank);
 
   std::deque<std::string> last_lines_;
   std::uint64_t line_count_ = 0;
@@ -48,9 +50,10 @@ class CommandOutput {
   int failure_rank_ = 0;                    // Only a line of a higher rank replaces them.
   std::uint64_t failure_number_ = 0;        // from 1
   bool is_in_traceback_ = false;
-  Reason reason_state_ = Reason::not_sought;
-  std::string reason_;         // as message() appends it
-  std::string line_of_go_;     // `go test -v` prints the reason before the name.
+  bool is_of_service_ = false;
+  FailedTests tests_;
+  FailingSource source_;
+  std::string fatal_source_;   // of a service: `source_` at the line that names its failure
   core::Time failure_time_{};  // These two concern a service.
   core::Time last_time_{};
 };

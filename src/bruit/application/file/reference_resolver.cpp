@@ -1,0 +1,44 @@
+#include "bruit/application/file/reference_resolver.h"
+
+#include <fmt/format.h>
+
+#include <cstdlib>
+#include <stdexcept>
+#include <system_error>
+
+#include "bruit/workbench/basics/phrases.h"
+
+namespace bruit::application {
+
+Interpolation& ReferenceResolver::variables() {
+  return variables_ ? *variables_ : variables_.emplace(project_);
+}
+
+std::string ReferenceResolver::expand(const std::string& text) {
+  std::string value = variables().expand(text);
+  const std::string& unset = variables().unset_in_last_text();
+  if (unset.empty()) return value;
+  throw std::invalid_argument(fmt::format(
+      "neither the environment nor .env has {0}. Set it there, or give it a default, as in "
+      "${{{0}:-test}}",
+      unset));
+}
+
+// A CI job rarely has the file, and gets its secrets as variables.
+std::string ReferenceResolver::find(const std::string& variable,
+                                    const std::vector<std::string>& env_files) {
+  const auto [known, is_new] = by_files_.try_emplace(env_files);
+  for (const std::string& file : env_files) {
+    const std::filesystem::path path = project_.directory / file;
+    if (std::error_code ignored; is_new && std::filesystem::exists(path, ignored)) {
+      variables().read_env_file(path, known->second);
+    }
+  }
+  if (known->second.contains(variable)) return known->second.at(variable);
+  if (const char* const inherited = std::getenv(variable.c_str())) return inherited;
+  throw std::invalid_argument(
+      fmt::format("neither {} nor the environment has {}. Set it there, or remove the line",
+                  workbench::enumerate(env_files), variable));
+}
+
+}  // namespace bruit::application

@@ -1,0 +1,29 @@
+// The control of a check that has passed only at a later attempt: the same test, whose first
+// attempt begins at the time of that pass. It tells whether the time has made the check pass, or an
+// earlier attempt, which may have cleared or repaired the data.
+#pragma once
+
+#include <atomic>
+#include <filesystem>
+#include <functional>
+#include <optional>
+
+#include "bruit/workbench/engine/engine.h"
+#include "bruit/workbench/nodes/processes/child_process.h"
+#include "bruit/workbench/record/application_records.h"
+
+namespace bruit::workbench {
+
+// Whether the verdict on this test of an application depends on the control.
+bool needs_check_control(const TestOptions& options, const ApplicationRecord& record);
+
+// Returns the attempt of the control's check, or nothing if the control has ended before it.
+// `folder` gets the logs, and is removed if that attempt has passed. The other arguments are
+// those of run_sandboxes().
+std::optional<CommandRun> run_check_control(TestOptions options, const ApplicationRecord& record,
+                                            const Program& program,
+                                            const std::filesystem::path& folder,
+                                            const std::function<void(const Progress&)>& on_progress,
+                                            const std::atomic<bool>* stop);
+
+}  // namespace bruit::workbench
