@@ -136,6 +136,7 @@ struct RoundProgress {
   bool awaits_blind_test = false;  // It is due, and has not ended.
   // It makes a search without a finding inconclusive, and is whole sentences, or empty.
   std::string blind_check{};
+  std::string doubt_of_check{};  // that of the first test that had one (TestOutcome)
 };
 
 // Its `runs` include those of shrinking and of reruns, and its other counts only the search.
@@ -224,7 +225,9 @@ struct HuntResult {
            !progress.gaps.empty() || progress.rounds.is_fragile;
   }
   // Whether it is inconclusive for a reason that more tests cannot remove.
-  bool has_flawed_tests() const { return !progress.rounds.blind_check.empty(); }
+  bool has_flawed_tests() const {
+    return !progress.rounds.blind_check.empty() || !progress.rounds.doubt_of_check.empty();
+  }
   // Whether `progress.stopped` belongs to the result.
   bool has_stopped_test() const {
     return !find && progress.stopped && (is_inconclusive() || progress.with_unread_data > 0);
