@@ -13,9 +13,10 @@ using namespace bruit::serve;
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  static const Site site({.store = "/nonexistent/store", .hosts = {}});
+  static const Site site({.store = "/nonexistent/store", .hosts = {}, .token = "t"});
   Request request;
   request.target = text;
+  request.cookie = std::string(text) + "; bruit-token-=t";
   const Response response = site.respond(request);
   require(response.status == 200 || response.status == 404);
   require(std::holds_alternative<std::string>(response.body));

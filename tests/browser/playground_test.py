@@ -59,7 +59,7 @@ class PlaygroundTest(LivePageTests, unittest.TestCase):
         with tempfile.TemporaryDirectory() as store:
             server = subprocess.Popen([BRUIT, "serve", "--port", "0", "--store", store], stdout=subprocess.PIPE, text=True)
             try:
-                address = re.match(r"(http://\S+)/  runs in", server.stdout.readline()).group(1)
+                address = re.match(r"(http://\S+)/\?token=", server.stdout.readline()).group(1)
                 for seed in range(10):
                     request = {"seed": seed, "seconds": 5, "rate": 60, "nodes": 5 + 2 * seed, "faults": ["none", "partition", "chaos"][seed % 3],
                                "distribution": ["constant", "uniform", "exponential"][seed // 2 % 3],

@@ -15,7 +15,8 @@ with tempfile.TemporaryDirectory() as store:
         subprocess.run([bruit, "challenge", challenge, "--sim", "--strategy", strategy, "--store", store],
                        check=True, capture_output=True)
     server = subprocess.Popen([bruit, "serve", "--port", "0", "--store", store], stdout=subprocess.PIPE, text=True)
-    address = server.stdout.readline().split("/  runs")[0]
+    runs = server.stdout.readline().split()[0]
+    address = runs.split("/?")[0]
     driver = open_browser(1280, 800)
     try:
         set_dark(driver, False)
@@ -25,7 +26,7 @@ with tempfile.TemporaryDirectory() as store:
         driver.execute_script("""const t = document.getElementById('time');
             t.value = 2.22e6; t.dispatchEvent(new Event('input'))""")
         screenshot(driver, os.path.join(folder, "playground-light.png"))
-        driver.get(address + "/")
+        driver.get(runs)
         wait_for(driver, "document.querySelectorAll('tbody tr').length === 4")
         driver.save_screenshot(os.path.join(folder, "serve-runs.png"))
     finally:

@@ -20,9 +20,9 @@ BRUIT = sys.argv.pop(1) if len(sys.argv) > 1 and not sys.argv[1].startswith("-")
 
 
 def start_server(store):
-    """The process and the address it answers at."""
+    """The process, the address it answers at, and the query with its token."""
     server = subprocess.Popen([BRUIT, "serve", "--port", "0", "--store", store], stdout=subprocess.PIPE, text=True)
-    return server, re.match(r"(http://\S+)/  runs in", server.stdout.readline()).group(1)
+    return server, *re.match(r"(http://\S+)/(\?token=\w+)  runs in", server.stdout.readline()).groups()
 
 
 class ServeTest(LivePageTests, unittest.TestCase):
@@ -33,8 +33,9 @@ class ServeTest(LivePageTests, unittest.TestCase):
             name = ["--name", "with retries " * 9] if strategy == "tree" else []
             subprocess.run([BRUIT, "challenge", "3d", "--sim", "--strategy", strategy, "--store", cls.folder.name, *name],
                            stdout=subprocess.PIPE, stderr=subprocess.PIPE, check=True, timeout=60)
-        cls.server, cls.address = start_server(cls.folder.name)
+        cls.server, cls.address, cls.login = start_server(cls.folder.name)
         cls.driver = open_browser(1366, 900)
+        cls.driver.get(f"{cls.address}/{cls.login}")  # From now on, a cookie carries the token.
 
     @classmethod
     def tearDownClass(cls):
@@ -59,6 +60,20 @@ class ServeTest(LivePageTests, unittest.TestCase):
     def open_live(self, address_part):
         self.driver.get("about:blank")  # a new part of an address alone loads nothing
         self.open("/live" + address_part)
+
+    def test_shows_only_the_live_page_without_the_token(self):
+        self.open("/live")
+        self.driver.delete_all_cookies()
+        try:
+            self.open("/")
+            self.assertIn("lacks the token", self.text("body"))
+            self.driver.get("about:blank")
+            console_errors(self.driver)  # the refusal
+            self.start()
+        finally:
+            self.open("/" + self.login)
+        wait_for(self.driver, "document.querySelectorAll('tbody tr').length === 2")
+        self.assertEqual(self.js("document.cookie"), "", "no script can read the cookie")
 
     def test_lists_runs_and_opens_one(self):
         self.open("/")

@@ -129,9 +129,10 @@ def workload_keys(directory, workload):
     return [f"key {workload}/results.json {key}" for file in files for key in file_keys(file)]
 
 
-def route_lines(address, route, run):
+def route_lines(address, route, run, login):
     method, path = route.split()
-    request = urllib.request.Request(address + path.replace("RUN", run), SIMULATION if method == "POST" else None,
+    request = urllib.request.Request(address + path.replace("RUN", run) + login,
+                                     SIMULATION if method == "POST" else None,
                                      {"Content-Type": "application/json"})
     try:
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=120) as response:
@@ -147,8 +148,8 @@ def served(store):
     command = [BRUIT, "serve", "--port", "0", "--store", store]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
         try:
-            address = re.search(r"http://127\.0\.0\.1:\d+", server.stdout.readline())[0]
-            return [line for route in ROUTES for line in route_lines(address, route, run)]
+            address, login = re.search(r"(http://127\.0\.0\.1:\d+)/(\S+)", server.stdout.readline()).groups()
+            return [line for route in ROUTES for line in route_lines(address, route, run, login)]
         finally:
             server.terminate()
 

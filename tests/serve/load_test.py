@@ -15,7 +15,7 @@ import time
 
 SIMULATIONS = 64
 HOSTILE = [
-    b"GET / HTTP/1.1\r\nHost: localhost:1@evil.com\r\nConnection: close\r\n\r\n",
+    b"GET /live HTTP/1.1\r\nHost: localhost:1@evil.com\r\nConnection: close\r\n\r\n",
     b"GET /store/..%2f..%2fetc/passwd/x HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n",
     b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03" * 50,
     b"GET / HTTP/1.1\r\nX: " + b"x" * 100_000,
@@ -58,7 +58,7 @@ def main():
             end = time.monotonic() + seconds
             while time.monotonic() < end:
                 begun = time.monotonic()
-                answer = talk(port, b"GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+                answer = talk(port, b"GET /live HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
                 took.append((time.monotonic() - begun) * 1000)
                 assert answer.startswith(b"HTTP/1.1 200"), answer[:80]
                 hostile = talk(port, HOSTILE[len(took) % len(HOSTILE)], 10)

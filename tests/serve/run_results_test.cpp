@@ -20,9 +20,9 @@ void write_run_file(const std::filesystem::path& path, const std::string& text) 
 }
 
 boost::json::value get(const std::filesystem::path& store, const std::string& target) {
-  const Response response = Site({.store = store, .hosts = {}})
+  const Response response = Site({.store = store, .hosts = {}, .token = "t"})
                                 .respond({.method = Method::get,
-                                          .target = target,
+                                          .target = target + "?token=t",
                                           .host = "localhost",
                                           .content_type = {},
                                           .body = {}});

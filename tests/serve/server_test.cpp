@@ -263,19 +263,36 @@ TEST(ServerAtItsEnd, IsOverAtTheSecondSignal) {
 struct ServeCommand {
   ServeCommand() {
     const std::string line = child.line();
-    EXPECT_THAT(line, MatchesRegex("http://127.0.0.1:[0-9]+/  runs in .*"));
+    EXPECT_THAT(line, MatchesRegex("http://127.0.0.1:[0-9]+/[?]token=[0-9a-f]{32}  runs in .*"));
+    token = line.substr(line.find('=') + 1, 32);
     address = line.substr(7, line.find('/', 7) - 7);
   }
   cli::TemporaryFolder store;
   maelstrom::Child child{"bruit", {"serve", "--port", "0", "--store", store.path().string()}};
   std::string address;
+  std::string token;
+
+  std::string get(const std::string& target, const std::string& headers = "") const {
+    return talk(address, "GET " + target + " HTTP/1.1\r\nHost: " + address + "\r\n" + headers +
+                             "Connection: close\r\n\r\n");
+  }
 };
+
+TEST(ServeCommandTest, GivesRunsOnlyForItsOwnToken) {
+  const ServeCommand command;
+  const ServeCommand other;
+  EXPECT_THAT(command.get("/api/runs"), StartsWith("HTTP/1.1 403 "));
+  EXPECT_THAT(command.get("/api/runs?token=" + other.token), StartsWith("HTTP/1.1 403 "));
+  const std::string port = command.address.substr(command.address.find(':') + 1);
+  const std::string cookie = "bruit-token-" + port + "=" + command.token;
+  EXPECT_THAT(command.get("/?token=" + command.token), HasSubstr("Set-Cookie: " + cookie + ";"));
+  EXPECT_THAT(command.get("/api/runs", "Cookie: " + cookie + "\r\n"), StartsWith("HTTP/1.1 200 "));
+}
 
 TEST(ServeCommandTest, AnswersUntilItIsInterrupted) {
   for (const int number : {SIGINT, SIGTERM}) {
     ServeCommand command;
-    EXPECT_THAT(talk(command.address, "GET /api/runs HTTP/1.1\r\nHost: " + command.address +
-                                          "\r\nConnection: close\r\n\r\n"),
+    EXPECT_THAT(command.get("/api/runs?token=" + command.token),
                 AllOf(StartsWith("HTTP/1.1 200 OK"), HasSubstr("\"runs\":[]")));
     EXPECT_THAT(
         talk(command.address, "GET / HTTP/1.1\r\nHost: evil.example\r\nConnection: close\r\n\r\n"),

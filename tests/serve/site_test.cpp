@@ -40,8 +40,13 @@ class SiteTest : public testing::Test {
     std::ofstream(path) << text;
   }
   Response get(const std::string& target, const std::string& host = "localhost:8080") {
+    const std::string port = host.substr(host.find_last_not_of("0123456789") + 1);
+    return get_with_cookie(target, "bruit-token-" + port + "=abc123", host);
+  }
+  Response get_with_cookie(const std::string& target, const std::string& cookie,
+                           const std::string& host = "localhost:8080") {
     return site_.respond(
-        {.method = Method::get, .target = target, .host = host, .content_type = {}, .body = {}});
+        {.target = target, .host = host, .content_type = {}, .body = {}, .cookie = cookie});
   }
   boost::json::value get_json(const std::string& target) {
     const Response response = get(target);
@@ -58,8 +63,50 @@ class SiteTest : public testing::Test {
 
  private:
   cli::TemporaryFolder folder_;
-  Site site_{{.store = folder_.path() / "store", .hosts = {"localhost", "127.0.0.1", "[::1]"}}};
+  Site site_{{.store = folder_.path() / "store",
+              .hosts = {"localhost", "127.0.0.1", "[::1]"},
+              .token = "abc123"}};
 };
+
+TEST_F(SiteTest, RefusesEveryRouteOfTheStoreWithoutTheToken) {
+  const std::string run = "broadcast/20260101T000000.000Z";
+  for (const std::string& path : std::vector<std::string>{
+           "/", "/compare", "/run/" + run, "/report/" + run, "/api/runs", "/api/run/" + run,
+           "/api/check/" + run, "/store/" + run + "/node-logs/n0.log", "/run/no/such",
+           "/web/../api/runs", "/live/../api/runs"}) {
+    for (const char* query : {"", "?token=", "?token=abc12", "?token=abc124", "?token=abc1234"}) {
+      for (const char* cookie : {"", "bruit-token-8080=", "bruit-token-8080=abc124", ";; ;",
+                                 "bruit-token-9000=abc123", "x=bruit-token-8080=abc123"}) {
+        const Response response = get_with_cookie(path + query, cookie);
+        EXPECT_EQ(response.status, 403U) << path << query << ' ' << cookie;
+        EXPECT_THAT(std::get<std::string>(response.body), HasSubstr("lacks the token"));
+        EXPECT_EQ(response.cookie, "");
+      }
+    }
+  }
+}
+
+TEST_F(SiteTest, TheTokenInAQueryBecomesACookie) {
+  const Response first = get_with_cookie("/api/runs?token=abc123", "bruit-token-8080=older");
+  EXPECT_EQ(first.status, 200U);
+  EXPECT_EQ(first.cookie, "bruit-token-8080=abc123; Path=/; HttpOnly; SameSite=Lax");
+  EXPECT_EQ(get_with_cookie("/api/runs", "a=b; bruit-token-8080=abc123; c=d").status, 200U);
+}
+
+TEST_F(SiteTest, TheLivePageNeedsNoToken) {
+  for (const char* path : {"/live", "/web/live.js"}) {
+    const Response response = get_with_cookie(path, "");
+    EXPECT_EQ(response.status, 200U) << path;
+    EXPECT_EQ(response.cookie, "");
+  }
+}
+
+TEST_F(SiteTest, AnEmptyTokenOpensNothing) {
+  Request request;
+  request.target = "/api/runs?token=";
+  request.cookie = "bruit-token-=";
+  EXPECT_EQ(Site({.store = root(), .hosts = {}}).respond(request).status, 403U);
+}
 
 TEST_F(SiteTest, ListsRunsNewestFirstAlsoThoseWithoutResults) {
   const auto listed = get_json("/api/runs");
@@ -184,13 +231,13 @@ TEST_F(SiteTest, SimulatesOnlyWhatItsOwnPageAsksFor) {
   const Response refused = post("/api/simulate", "application/json", "[");
   EXPECT_EQ(refused.status, 400U);
   EXPECT_THAT(std::get<std::string>(refused.body), HasSubstr("not JSON"));
-  EXPECT_EQ(post("/", "application/json", small).status, 404U);
+  EXPECT_EQ(post("/?token=abc123", "application/json", small).status, 404U);
 }
 
 TEST_F(SiteTest, RefusesOtherMethods) {
-  Site site({.store = root(), .hosts = {}});
+  Site site({.store = root(), .hosts = {}, .token = "t"});
   EXPECT_EQ(site.respond({.method = Method::other,
-                          .target = "/",
+                          .target = "/?token=t",
                           .host = "any",
                           .content_type = {},
                           .body = {}})
@@ -199,9 +246,9 @@ TEST_F(SiteTest, RefusesOtherMethods) {
 }
 
 TEST(SiteWithoutStore, HasNoRuns) {
-  Site site({.store = "/nonexistent/store", .hosts = {}});
-  const Response response = site.respond(
-      {.method = Method::get, .target = "/api/runs", .host = "", .content_type = {}, .body = {}});
+  Site site({.store = "/nonexistent/store", .hosts = {}, .token = "t"});
+  const Response response =
+      site.respond({.target = "/api/runs?token=t", .host = "", .content_type = {}, .body = {}});
   EXPECT_THAT(std::get<std::string>(response.body), HasSubstr(R"("runs":[])"));
 }
 

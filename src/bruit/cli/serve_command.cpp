@@ -17,6 +17,7 @@
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/serve/server.h"
 #include "bruit/serve/site.h"
+#include "bruit/serve/token.h"
 #include "bruit/terminal/screen.h"
 
 namespace bruit::cli {
@@ -42,7 +43,9 @@ struct ServeCommand {
     }
     server.workers = std::max(2U, std::thread::hardware_concurrency());
     server.slow_workers = server.workers;
-    const serve::Site site({.store = store, .hosts = {allowed.begin(), allowed.end()}});
+    const std::string token = serve::draw_token();
+    const serve::Site site(
+        {.store = store, .hosts = {allowed.begin(), allowed.end()}, .token = token});
     serve::Server listening(
         server, [&](const serve::Request& request) { return site.respond(request); },
         &serve::Site::takes_long);
@@ -52,11 +55,14 @@ struct ServeCommand {
                      store);
     }
     if (!on_loopback) {
-      terminal::warn("warning: {} is reachable from other machines, and there is no password\n",
-                     server.address);
+      terminal::warn(
+          "warning: {} is reachable from other machines, and the token travels unencrypted\n",
+          server.address);
     }
-    fmt::print("http://{}/  runs in {}\nhttp://{}/live  live simulation\nPress Ctrl-C to stop.\n",
-               listening.address(), store, listening.address());
+    fmt::print(
+        "http://{0}/?token={1}  runs in {2}\nhttp://{0}/live  live simulation\n"
+        "Press Ctrl-C to stop.\n",
+        listening.address(), token, store);
     std::fflush(stdout);
     listening.run();
     return exit_valid;
@@ -77,7 +83,7 @@ void add_serve_command(CLI::App& app, int& exit_code) {
   command
       ->add_option("-b,--listen", state->server.address,
                    "Listen on this address. Any address but loopback is reachable from other "
-                   "machines without a password")
+                   "machines, without encryption")
       ->type_name("ADDRESS")
       ->capture_default_str();
   command

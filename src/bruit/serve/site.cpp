@@ -10,6 +10,7 @@
 #include "bruit/serve/live_request.h"
 #include "bruit/serve/live_run.h"
 #include "bruit/serve/run_results.h"
+#include "bruit/serve/token.h"
 #include "bruit/workbench/check/stored_run.h"
 #include "bruit/workbench/history/edn_json.h"
 #include "bruit/workbench/history/history_io.h"
@@ -162,6 +163,22 @@ std::string_view without_port(std::string_view host) {
   return is_port ? host.substr(0, colon) : host;
 }
 
+// These read no stored run. Every other path needs the token, so a new route is closed by default.
+bool is_public(const Target& target) {
+  using Path = std::vector<std::string>;
+  const Path& path = target.path;
+  return path == Path{"live"} || path == Path{"api", "simulate"} ||
+         path == Path{"api", "frontier"} || (path.size() == 2 && path[0] == "web");
+}
+
+Response refusal_without_token(const Target& target) {
+  constexpr std::string_view text =
+      "The request lacks the token of this server, which changes at each start. Open the URL that "
+      "`bruit serve` has printed, or add its ?token=... to this one.";
+  const bool is_of_script = !target.path.empty() && target.path[0] == "api";
+  return is_of_script ? error_response(403, text) : text_response(403, std::string(text) + '\n');
+}
+
 }  // namespace
 
 bool Site::takes_long(const Request& request) {
@@ -182,6 +199,16 @@ Response Site::respond(const Request& request) const {
         403, "This host name is not allowed. Add it with --host, or use one of:" + names + "\n");
   }
   const Target target = parse_target(request.target);
+  const bool logs_in = has_token_in_query(target, options_.token);
+  if (!logs_in && !is_public(target) && !has_token_in_cookie(request, options_.token)) {
+    return refusal_without_token(target);
+  }
+  Response response = route(target, request);
+  if (logs_in) response.cookie = token_cookie(request, options_.token);
+  return response;
+}
+
+Response Site::route(const Target& target, const Request& request) const {
   switch (request.method) {
     case Method::get:
       return get(target);

@@ -11,6 +11,8 @@
 //     POST /api/simulate                 live_run.h
 //     POST /api/frontier                 frontier.h
 //
+// Only the live page, its simulations and the files of /web need no token (token.h).
+//
 // Files of the store come with a policy that keeps them from acting as a page of this site: they
 // hold what the nodes under test wrote.
 #pragma once
@@ -30,6 +32,7 @@ struct SiteOptions {
   // Names under which the site may be asked for, without port; empty: any. A page of another site
   // that has its name point to this machine (DNS rebinding) so gets nothing.
   std::vector<std::string> hosts;
+  std::string token{};  // If it is empty, no request gets a stored run.
 };
 
 class Site {
@@ -42,6 +45,7 @@ class Site {
   static bool takes_long(const Request& request);
 
  private:
+  Response route(const Target& target, const Request& request) const;
   Response get(const Target& target) const;
   Response post(const Target& target, const Request& request) const;
   Response show_run(const RunName& run) const;

@@ -39,7 +39,7 @@ serve() {
   local pid=$! url=''
   for _ in $(seq 600); do url=$(grep -om1 'http://127.0.0.1:[0-9]*' serve.log) && break; sleep 0.1; done
   for run in $lost $real; do
-    fetch "$url/api/run/${run#store/}" | grep -oE '"(valid|seed|node-count|stable-count)": ?[a-z0-9]+' | sed "s|^|${run##*.} |"
+    fetch "$url/api/run/${run#store/}$(grep -om1 '?token=[A-Za-z0-9_-]*' serve.log)" | grep -oE '"(valid|seed|node-count|stable-count)": ?[a-z0-9]+' | sed "s|^|${run##*.} |"
   done
   kill -INT $pid; wait $pid
 }
