@@ -69,8 +69,8 @@ unique-ids       unique-ids --kinds loss,hold,cut,freeze,slow,kill
 broadcast        simple-broadcast-3a --node-count 1
 broadcast        simple-broadcast-3b --kinds none
 broadcast        simple-broadcast-3c
-broadcast        simple-broadcast-3d
-broadcast        simple-broadcast-3e
+broadcast        classic-broadcast
+broadcast        classic-broadcast -- 200
 g-counter        counter-4
 kafka            kafka-5a --node-count 1
 kafka            kafka-5b

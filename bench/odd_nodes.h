@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "bruit/maelstrom/node.h"
-#include "examples/broadcast_messages.h"
+#include "challenges/broadcast/steps/broadcast_messages.h"
 
 namespace bruit::bench {
 
@@ -18,30 +18,30 @@ class Gossip {
  public:
   // `thinking`: how long each message takes; nothing else happens meanwhile.
   explicit Gossip(maelstrom::Node& node, std::chrono::milliseconds thinking = {}) : node_(node) {
-    node.on<examples::Broadcast>(
-        [this, thinking](const examples::Broadcast& value, const maelstrom::Message& message) {
+    node.on<challenges::Broadcast>(
+        [this, thinking](const challenges::Broadcast& value, const maelstrom::Message& message) {
           std::this_thread::sleep_for(thinking);
           if (seen_.insert(value.message).second) {
             for (const auto& neighbour : neighbours_) {
               if (neighbour != message.src) node_.send(neighbour, value);
             }
           }
-          return examples::BroadcastOk{};
+          return challenges::BroadcastOk{};
         });
-    node.on<examples::Read>([this](const examples::Read&) {
-      return examples::ReadOk{{seen_.begin(), seen_.end()}};
+    node.on<challenges::Read>([this](const challenges::Read&) {
+      return challenges::ReadOk{{seen_.begin(), seen_.end()}};
     });
-    node.on<examples::Topology>([this](const examples::Topology& request) {
+    node.on<challenges::Topology>([this](const challenges::Topology& request) {
       const auto mine = request.topology.find(node_.id());
       if (mine != request.topology.end()) neighbours_ = mine->second;
-      return examples::TopologyOk{};
+      return challenges::TopologyOk{};
     });
   }
 
   // Everything to every neighbour, whether it has it or not.
   void repeat_all() {
     for (const auto& neighbour : neighbours_) {
-      for (const auto value : seen_) node_.send(neighbour, examples::Broadcast{value});
+      for (const auto value : seen_) node_.send(neighbour, challenges::Broadcast{value});
     }
   }
 

@@ -24,6 +24,6 @@ for strategy in flood reliable-flood tree batched-tree rounds; do
 done
 row 'example, 3b' --bin "$bin/simple-broadcast-3b"
 row 'example, 3c' --bin "$bin/simple-broadcast-3c"
-row 'example, 3e' --bin "$bin/simple-broadcast-3e"
+row 'classic, 200 ms' --bin "$bin/classic-broadcast" -- 200
 row 'slow gossip' --bin "$bin/slow-node"
 row 'chatty gossip' --bin "$bin/chatty-node"

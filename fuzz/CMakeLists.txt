@@ -39,7 +39,7 @@ endif()
 
 # The language of the protocol's transcripts is part of the tests; its corpus is the transcripts.
 set(tests_of_core ${PROJECT_SOURCE_DIR}/tests/core/transcript)
-bruit_fuzz(transcript bruit_cli_shared bruit_core fmt::fmt)
+bruit_fuzz(transcript bruit_node_program bruit_core fmt::fmt)
 target_sources(transcript_fuzz PRIVATE
   ${tests_of_core}/describe.cpp ${tests_of_core}/journal.cpp ${tests_of_core}/network.cpp
   ${tests_of_core}/runner.cpp ${tests_of_core}/script.cpp)

@@ -13,9 +13,9 @@ set_up=(scripts/setup.bash scripts/packages)
 build=("${set_up[@]}" CMakeLists.txt CMakePresets.json cmake)
 core=("${build[@]}" src/bruit/core)
 agent=("${core[@]}" src/bruit/{platform,terminal,journal,mesh,agent})
-# The command `bruit` contains some of the examples, and every module but those of the agent.
-bruit=("${build[@]}" src nodes examples :!src/bruit/agent :!src/bruit/mesh)
-programs=("${build[@]}" src nodes examples)
+# The command `bruit` contains some of the challenges' solutions, and every module but those of the agent.
+bruit=("${build[@]}" src challenges examples :!src/bruit/agent :!src/bruit/mesh)
+programs=("${build[@]}" src challenges examples)
 static=("${programs[@]}" scripts/build-static scripts/sysroot.bash scripts/portability)
 nodes=(tests/wrong_nodes tests/odd_nodes)
 # The tests, without the directories that only a field script reads.

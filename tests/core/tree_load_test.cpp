@@ -1,5 +1,5 @@
 // Which tree of shortest paths from the centre of the 5 x 5 grid spreads the load best: the figures
-// of docs/workbench/usual-solutions.md.
+// of docs/broadcast/classic.md.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -7,13 +7,11 @@
 #include <vector>
 
 #include "bruit/simulation/cluster.h"
-#include "examples/broadcast_3a.h"
-#include "examples/broadcast_3b.h"
-#include "examples/broadcast_3c.h"
-#include "examples/broadcast_3d.h"
-#include "examples/broadcast_3e.h"
+#include "challenges/broadcast/steps/broadcast_3a.h"
+#include "challenges/broadcast/steps/broadcast_3b.h"
+#include "challenges/broadcast/steps/broadcast_3c.h"
 
-namespace bruit::examples::broadcast_examples_test {
+namespace bruit::challenges::broadcast_examples_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -43,16 +41,9 @@ std::set<std::int64_t> read(Client& client, const std::string& node) {
   return {values.begin(), values.end()};
 }
 
-// 20 s of 50 broadcasts a second, at random nodes; how many messages each cost, and how long the
-// slowest took to be everywhere.
-struct Outcome {
-  std::size_t lost = 0;
-  double messages_per_operation = 0;  // as the challenge counts: half of the operations are reads
-  Duration slowest{};
-};
-
+// Broadcasts 50 values per second for 20 s, at random nodes, and returns how many are missing.
 template <typename Program>
-Outcome run_challenge(ClusterOptions options, bool partition) {
+std::size_t count_lost(ClusterOptions options, bool partition) {
   Cluster cluster(application<Program>(), options);
   auto client = cluster.client();
   for (const auto& node : cluster.node_ids()) {
@@ -61,7 +52,6 @@ Outcome run_challenge(ClusterOptions options, bool partition) {
   Random random(options.seed);
   constexpr int count = 1000;
   std::set<std::int64_t> all;
-  Outcome outcome;
   for (int value = 0; value < count; ++value) {
     if (partition && value == 300) {
       cluster.partition({{"n0", "n3"}, {"n1", "n2", "n4"}});
@@ -77,11 +67,9 @@ Outcome run_challenge(ClusterOptions options, bool partition) {
                        [&](const std::string& node) { return read(client, node) == all; });
   };
   while (!everywhere() && cluster.now() < end + 10s) cluster.run_for(10ms);
-  outcome.slowest = cluster.now() - end;  // of the last values; the rate is even
-  for (const auto& node : cluster.node_ids())
-    outcome.lost += all.size() - read(client, node).size();
-  outcome.messages_per_operation = static_cast<double>(cluster.traffic().sent) / (2.0 * count);
-  return outcome;
+  std::size_t lost = 0;
+  for (const auto& node : cluster.node_ids()) lost += all.size() - read(client, node).size();
+  return lost;
 }
 
 TEST(SimpleBroadcast3a, RemembersWhatItWasTold) {
@@ -94,53 +82,38 @@ TEST(SimpleBroadcast3a, RemembersWhatItWasTold) {
 
 TEST(SimpleBroadcast3b, ReachesEveryNodeOfAHealthyNetwork) {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const auto outcome = run_challenge<Broadcast3b>({.nodes = 5, .seed = seed}, false);
-    EXPECT_EQ(outcome.lost, 0U) << "seed " << seed;
+    const std::size_t lost = count_lost<Broadcast3b>({.nodes = 5, .seed = seed}, false);
+    EXPECT_EQ(lost, 0U) << "seed " << seed;
   }
 }
 
 TEST(SimpleBroadcast3b, LosesValuesInAPartitionWhichIsWhy3cFollows) {
-  EXPECT_GT(run_challenge<Broadcast3b>({.nodes = 5}, true).lost, 0U);
+  EXPECT_GT(count_lost<Broadcast3b>({.nodes = 5}, true), 0U);
 }
 
 TEST(SimpleBroadcast3c, LosesNothingInAPartition) {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const auto outcome = run_challenge<Broadcast3c>(
+    const std::size_t lost = count_lost<Broadcast3c>(
         {.nodes = 5, .seed = seed, .link = {.latency = 10ms, .jitter = 20ms, .loss = 0.05}}, true);
-    EXPECT_EQ(outcome.lost, 0U) << "seed " << seed;
+    EXPECT_EQ(lost, 0U) << "seed " << seed;
   }
 }
 
-TEST(SimpleBroadcast3d, MeetsTheLimitsOfItsChallenge) {
-  const auto outcome = run_challenge<Broadcast3d>({.nodes = 25, .link = {.latency = 100ms}}, false);
-  EXPECT_EQ(outcome.lost, 0U);
-  EXPECT_LT(outcome.messages_per_operation, 30);
-  EXPECT_LT(outcome.slowest, 600ms);
-}
-
-TEST(SimpleBroadcast3d, LosesNothingInAPartition) {
-  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const auto outcome = run_challenge<Broadcast3d>(
-        {.nodes = 5, .seed = seed, .link = {.latency = 10ms, .loss = 0.05}}, true);
-    EXPECT_EQ(outcome.lost, 0U) << "seed " << seed;
-  }
-}
-
-TEST(SimpleBroadcast3e, MeetsTheLimitsOfItsChallenge) {
-  const auto outcome = run_challenge<Broadcast3e>({.nodes = 25, .link = {.latency = 100ms}}, false);
-  EXPECT_EQ(outcome.lost, 0U);
-  EXPECT_LT(outcome.messages_per_operation, 20);
-  EXPECT_LT(outcome.messages_per_operation, 5) << "and not by a little";
-  EXPECT_LT(outcome.slowest, 2s);
-}
-
-TEST(SimpleBroadcast3e, LosesNothingInAPartition) {
-  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const auto outcome = run_challenge<Broadcast3e>(
-        {.nodes = 5, .seed = seed, .link = {.latency = 10ms, .loss = 0.05}}, true);
-    EXPECT_EQ(outcome.lost, 0U) << "seed " << seed;
+TEST(SimpleBroadcast3c, OnlyForwardingCrossesACutLinkBeforeItHeals) {
+  for (const bool forwards : {true, false}) {
+    Cluster cluster(application<Broadcast3c>(forwards), {.nodes = 3});
+    auto client = cluster.client();
+    const Topology total{{{"n0", {"n1", "n2"}}, {"n1", {"n0", "n2"}}, {"n2", {"n0", "n1"}}}};
+    for (const auto& node : cluster.node_ids()) client.ask<TopologyOk>(node, total);
+    cluster.cut("n0", "n2");
+    client.ask<BroadcastOk>("n0", Broadcast{7});
+    cluster.run_for(1s);
+    EXPECT_EQ(read(client, "n2").contains(7), forwards);
+    cluster.heal();
+    cluster.run_for(10s);
+    EXPECT_TRUE(read(client, "n2").contains(7));
   }
 }
 
 }  // namespace
-}  // namespace bruit::examples::broadcast_examples_test
+}  // namespace bruit::challenges::broadcast_examples_test

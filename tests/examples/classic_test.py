@@ -45,7 +45,7 @@ class ClassicBroadcast(unittest.TestCase):
     def test_its_tree_is_the_pictured_one(self):
         children = {node: children_of(node) for node in NODES}
         links = {frozenset((node, child)) for node in NODES for child in children[node]}
-        for path in "docs/workbench/usual-solutions.md", "examples/classic_broadcast.cpp":
+        for path in "docs/workbench/usual-solutions.md", "challenges/broadcast/classic_broadcast.cpp":
             self.assertEqual(links, pictured_links(path), path)
         self.assertEqual(set(NODES).difference(*children.values()), {"n12"})
         self.assertEqual(sum(len(each) ** 2 for each in children.values()), 52)

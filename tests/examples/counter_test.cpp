@@ -4,9 +4,9 @@
 #include <limits>
 
 #include "bruit/simulation/cluster.h"
-#include "examples/counter_4.h"
+#include "challenges/counter/counter_4.h"
 
-namespace bruit::examples::counter_test {
+namespace bruit::challenges::counter_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -75,4 +75,4 @@ TEST(Counter4, RefusesWhatDoesNotFit) {
 }
 
 }  // namespace
-}  // namespace bruit::examples::counter_test
+}  // namespace bruit::challenges::counter_test

@@ -1,4 +1,4 @@
-#include "examples/echo.h"
+#include "challenges/echo/echo.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 
 #include "bruit/simulation/cluster.h"
 
-namespace bruit::examples::echo_test {
+namespace bruit::challenges::echo_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -30,4 +30,4 @@ TEST(Echo, SaysWhatItWasToldAndAsksNobody) {
 }
 
 }  // namespace
-}  // namespace bruit::examples::echo_test
+}  // namespace bruit::challenges::echo_test

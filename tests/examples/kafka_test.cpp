@@ -8,11 +8,11 @@
 
 #include "bruit/maelstrom/json.h"
 #include "bruit/simulation/cluster.h"
-#include "examples/kafka_5a.h"
-#include "examples/kafka_5b.h"
-#include "examples/kafka_5c.h"
+#include "challenges/kafka/kafka_5a.h"
+#include "challenges/kafka/kafka_5b.h"
+#include "challenges/kafka/kafka_5c.h"
 
-namespace bruit::examples::kafka_test {
+namespace bruit::challenges::kafka_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -109,4 +109,4 @@ TEST(Kafka5c, CostsFewMessages) {
 }
 
 }  // namespace
-}  // namespace bruit::examples::kafka_test
+}  // namespace bruit::challenges::kafka_test

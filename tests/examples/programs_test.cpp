@@ -11,14 +11,14 @@
 
 #include "bruit/maelstrom/codec.h"
 #include "bruit/maelstrom/services.h"
-#include "examples/broadcast_3c.h"
-#include "examples/counter_4.h"
-#include "examples/kafka_messages.h"
-#include "examples/txn_messages.h"
-#include "examples/unique_ids.h"
+#include "challenges/broadcast/steps/broadcast_3c.h"
+#include "challenges/counter/counter_4.h"
+#include "challenges/kafka/kafka_messages.h"
+#include "challenges/transactions/txn_messages.h"
+#include "challenges/unique_ids/unique_ids.h"
 #include "maelstrom/child.h"
 
-namespace bruit::examples::programs_test {
+namespace bruit::challenges::programs_test {
 namespace {
 
 using namespace maelstrom;
@@ -139,7 +139,7 @@ TEST(ExamplePrograms, UniqueIds) {
 }
 
 struct BroadcastPrograms : testing::TestWithParam<std::string> {};
-INSTANTIATE_TEST_SUITE_P(Each, BroadcastPrograms, testing::Values("3a", "3b", "3c", "3d", "3e"));
+INSTANTIATE_TEST_SUITE_P(Each, BroadcastPrograms, testing::Values("3a", "3b", "3c"));
 
 TEST_P(BroadcastPrograms, SpreadValues) {
   Processes nodes("simple-broadcast-" + GetParam(), GetParam() == "3a" ? 1 : 3);
@@ -212,4 +212,4 @@ TEST_P(TxnPrograms, RunTransactions) {
 }
 
 }  // namespace
-}  // namespace bruit::examples::programs_test
+}  // namespace bruit::challenges::programs_test

@@ -5,24 +5,21 @@
 #include <chrono>
 #include <string>
 
-#include "examples/broadcast_3b.h"
-#include "examples/broadcast_3c.h"
-#include "examples/broadcast_3d.h"
-#include "examples/broadcast_3e.h"
-#include "examples/counter_4.h"
-#include "examples/kafka_5b.h"
-#include "examples/kafka_5c.h"
-#include "examples/txn_6c.h"
+#include "challenges/broadcast/steps/broadcast_3b.h"
+#include "challenges/broadcast/steps/broadcast_3c.h"
+#include "challenges/counter/counter_4.h"
+#include "challenges/kafka/kafka_5b.h"
+#include "challenges/kafka/kafka_5c.h"
+#include "challenges/transactions/txn_6c.h"
 #include "maelstrom/driven_node.h"
 
-namespace bruit::examples::start_test {
+namespace bruit::challenges::start_test {
 namespace {
 
 template <typename Program>
 class ExampleStart : public testing::Test {};
 
-using Programs = testing::Types<Broadcast3b, Broadcast3c, Broadcast3d, Broadcast3e, Counter4,
-                                Kafka5b, Kafka5c, Txn6c>;
+using Programs = testing::Types<Broadcast3b, Broadcast3c, Counter4, Kafka5b, Kafka5c, Txn6c>;
 TYPED_TEST_SUITE(ExampleStart, Programs);
 
 TYPED_TEST(ExampleStart, SendsNothingToPeersAfterInitAlone) {
@@ -36,4 +33,4 @@ TYPED_TEST(ExampleStart, SendsNothingToPeersAfterInitAlone) {
 }
 
 }  // namespace
-}  // namespace bruit::examples::start_test
+}  // namespace bruit::challenges::start_test

@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "bruit/simulation/cluster.h"
-#include "examples/txn_6a.h"
-#include "examples/txn_6c.h"
+#include "challenges/transactions/txn_6a.h"
+#include "challenges/transactions/txn_6c.h"
 
-namespace bruit::examples::txn_test {
+namespace bruit::challenges::txn_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -103,4 +103,4 @@ TEST(Txn6c, WhatWasReadIsOlderThanWhatIsWritten) {
 }
 
 }  // namespace
-}  // namespace bruit::examples::txn_test
+}  // namespace bruit::challenges::txn_test

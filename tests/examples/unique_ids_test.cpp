@@ -1,4 +1,4 @@
-#include "examples/unique_ids.h"
+#include "challenges/unique_ids/unique_ids.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 
 #include "bruit/simulation/cluster.h"
 
-namespace bruit::examples::unique_ids_test {
+namespace bruit::challenges::unique_ids_test {
 namespace {
 
 using namespace maelstrom;
@@ -31,4 +31,4 @@ TEST(UniqueIds, NoTwoAreEqualInAPartitionNorAfterARestart) {
 }
 
 }  // namespace
-}  // namespace bruit::examples::unique_ids_test
+}  // namespace bruit::challenges::unique_ids_test

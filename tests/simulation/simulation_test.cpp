@@ -16,12 +16,12 @@
 #include <vector>
 
 #include "bruit/maelstrom/node.h"
-#include "examples/counter_4.h"
-#include "examples/echo.h"
-#include "examples/kafka_5b.h"
+#include "challenges/counter/counter_4.h"
+#include "challenges/echo/echo.h"
+#include "challenges/kafka/kafka_5b.h"
+#include "challenges/transactions/txn_6c.h"
+#include "challenges/unique_ids/unique_ids.h"
 #include "examples/tested_node/notes.h"
-#include "examples/txn_6c.h"
-#include "examples/unique_ids.h"
 #include "programs/counted_ids.h"
 
 namespace bruit::simulation::simulation_test {
@@ -72,22 +72,22 @@ TEST_P(EachWorkload, IsPassedByAProgramThatIsMadeForIt) {
 INSTANTIATE_TEST_SUITE_P(
     Simulation, EachWorkload,
     testing::Values(
-        Passing{"Echo", {.program = application(examples::echo), .workload = Workload::echo}},
+        Passing{"Echo", {.program = application(challenges::echo), .workload = Workload::echo}},
         Passing{"UniqueIds",
-                {.program = application<examples::UniqueIds>(),
+                {.program = application<challenges::UniqueIds>(),
                  .workload = Workload::unique_ids,
                  .partitions = true}},
         Passing{"Broadcast", {.program = application<Notes>(true), .partitions = true}},
         Passing{"Counter",
-                {.program = application<examples::Counter4>(),
+                {.program = application<challenges::Counter4>(),
                  .workload = Workload::g_counter,
                  .partitions = true}},
         Passing{"Kafka",
-                {.program = application<examples::Kafka5b>(), .workload = Workload::kafka}},
+                {.program = application<challenges::Kafka5b>(), .workload = Workload::kafka}},
         Passing{"Registers",
                 {.program = application(lin_kv_behind), .workload = Workload::lin_kv, .rate = 100}},
         Passing{"Transactions",
-                {.program = application<examples::Txn6c>(),
+                {.program = application<challenges::Txn6c>(),
                  .workload = Workload::txn_rw_register,
                  .consistency_models = "read-uncommitted"}}),
     [](const auto& test) { return std::string(test.param.name); });
@@ -421,15 +421,15 @@ TEST(Simulation, IsExploredWithTheLoadThatItsScheduleLists) {
 class CarelessCounter {
  public:
   explicit CarelessCounter(maelstrom::Node& node) : store_(maelstrom::lin_kv(node)) {
-    node.on<examples::Add>(
-        [this](const examples::Add& request) -> maelstrom::Task<examples::AddOk> {
+    node.on<challenges::Add>(
+        [this](const challenges::Add& request) -> maelstrom::Task<challenges::AddOk> {
           const auto sum = co_await store_.read_or<std::int64_t>("sum", 0);
           co_await store_.write("sum", sum + request.delta);
-          co_return examples::AddOk{};
+          co_return challenges::AddOk{};
         });
-    node.on<examples::ReadCounter>(
-        [this](const examples::ReadCounter&) -> maelstrom::Task<examples::ReadCounterOk> {
-          co_return examples::ReadCounterOk{co_await store_.read_or<std::int64_t>("sum", 0)};
+    node.on<challenges::ReadCounter>(
+        [this](const challenges::ReadCounter&) -> maelstrom::Task<challenges::ReadCounterOk> {
+          co_return challenges::ReadCounterOk{co_await store_.read_or<std::int64_t>("sum", 0)};
         });
   }
 
@@ -457,14 +457,14 @@ TEST(Simulation, ShrinksTheOperationsOfAnyWorkload) {
 }
 
 TEST(Simulation, RefusesOperationsOfAnotherWorkload) {
-  const Simulation echo{.program = application(examples::echo),
+  const Simulation echo{.program = application(challenges::echo),
                         .workload = Workload::echo,
                         .schedule = "0s client 0 read"};
   EXPECT_THROW(echo.run(0), std::invalid_argument);
 }
 
 TEST(Simulation, TakesAnyNumberOfOperationsThatEndAtOnce) {
-  Simulation log{.program = application<examples::Kafka5b>(),
+  Simulation log{.program = application<challenges::Kafka5b>(),
                  .workload = Workload::kafka,
                  .schedule = "0s client 0 send 1\n"};
   for (int i = 0; i < 30'000; ++i) log.schedule += "0s client 0 crash\n";
@@ -481,7 +481,7 @@ TEST(Simulation, IsHuntedForASmallTestOfAnyWorkload) {
   EXPECT_FALSE(small.simulation.run(small.seed).passed) << small;
   EXPECT_EQ(simulation.hunt().smallest->seed, small.seed) << "it repeats itself";
 
-  simulation.program = application<examples::Counter4>();
+  simulation.program = application<challenges::Counter4>();
   const Explored nothing = simulation.hunt({.runs_most = 200});
   EXPECT_TRUE(nothing.passed()) << nothing;
   EXPECT_GE(nothing.runs, 200U);
@@ -492,7 +492,7 @@ TEST(Simulation, IsNotBrokenIfNothingSucceedsInASmallTest) {
       .program = application(lin_kv_behind), .workload = Workload::lin_kv, .nodes = 3};
   const Explored of_registers = registers.hunt({.runs_most = 200});
   EXPECT_TRUE(of_registers.passed()) << of_registers;
-  const Simulation echo{.program = application(examples::echo), .workload = Workload::echo};
+  const Simulation echo{.program = application(challenges::echo), .workload = Workload::echo};
   const Explored of_echo = echo.hunt({.runs_most = 200, .kill = true});
   EXPECT_TRUE(of_echo.passed()) << of_echo;
 }
@@ -546,7 +546,7 @@ TEST(Simulation, RefusesWhatMakesNoSenseInWordsForPeople) {
                 odd.clients = 5;
               }),
               HasSubstr("5 clients; lin_kv needs two for each node, 10"));
-  const Simulation echo{.program = application(examples::echo), .workload = Workload::echo};
+  const Simulation echo{.program = application(challenges::echo), .workload = Workload::echo};
   EXPECT_THROW(echo.explore(), std::invalid_argument);
 }
 

@@ -11,11 +11,11 @@
 #include <vector>
 
 #include "bruit/maelstrom.h"
-#include "examples/counter_4.h"
-#include "examples/kafka_messages.h"
-#include "examples/unique_ids.h"
+#include "challenges/counter/counter_4.h"
+#include "challenges/kafka/kafka_messages.h"
+#include "challenges/unique_ids/unique_ids.h"
 
-using namespace bruit::examples;
+using namespace bruit::challenges;
 using namespace bruit::maelstrom;
 using namespace std::chrono_literals;
 

@@ -15,7 +15,6 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
-#include "bruit/cli/flags/every_option.h"
 #include "bruit/cli/flags/fault_flags.h"
 #include "bruit/cli/flags/idle_test_flags.h"
 #include "bruit/cli/flags/recording_flags.h"
@@ -31,11 +30,13 @@
 #include "bruit/cli/output/progress_line.h"
 #include "bruit/cli/output/run_report.h"
 #include "bruit/cli/output/verdict_text.h"
+#include "bruit/flag_parsers/every_option.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/platform/files.h"
 #include "bruit/terminal/table.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/faults/cutting_partitions.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/history/results_text.h"
@@ -210,6 +211,7 @@ struct ChallengeCommand {
     for (const IdleFlag& flag : idle_test_flags(*command, options.test, nodes)) {
       note_or_refuse_idle_flag(flag);
     }
+    workbench::make_partitions_cut(options.test);
     return options;
   }
 
@@ -226,6 +228,13 @@ struct ChallengeCommand {
           &heed_interrupts(), with_name);
     }
     ProgressLine progress(std::string(challenge.name));
+    with_name.on_storm = [&](const workbench::MessageGrowth::TypeCount& most,
+                             std::uint64_t operations) {
+      progress.print_above(fmt::format(
+          "note: this test may be slow, because the nodes have already sent {} messages of the "
+          "type `{}` for {}\n",
+          most.count, most.type, workbench::count_of(operations, "operation")));
+    };
     return workbench::run_test(
         options.test, program_for(challenge), store,
         [&](const workbench::Progress& now) { progress.show(now); }, &heed_interrupts(), with_name);
@@ -371,10 +380,8 @@ void add_challenge_command(CLI::App& app, int& exit_code) {
   command->footer(
       "A challenge passes if the run is valid and below every limit. The message limit applies to "
       "both `servers` and `all`. See docs/workbench/cpp/challenges.md.\n"
-      "Exit status: 0 all passed, 1 a challenge failed, 2 interrupted or unable to use virtual "
-      "time, "
-      "254 invalid arguments, 255 "
-      "a test could not be completed.");
+      "Exit status: 0 all passed, 1 a challenge failed, 2 interrupted, stopped by a message storm "
+      "or unable to use virtual time, 254 invalid arguments, 255 a test could not be completed.");
   command->callback([state, &exit_code] { exit_code = state->run(); });
 }
 

@@ -21,7 +21,6 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
-#include "bruit/cli/flags/every_option.h"
 #include "bruit/cli/flags/help_guide.h"
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/hints/argument_check.h"
@@ -30,6 +29,7 @@
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/manual_page.h"
+#include "bruit/flag_parsers/every_option.h"
 #include "bruit/platform/files.h"
 #include "bruit/terminal/help_formatter.h"
 #include "bruit/terminal/hints.h"

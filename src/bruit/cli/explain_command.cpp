@@ -18,12 +18,12 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
-#include "bruit/cli/flags/read_number.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/verdict_text.h"
 #include "bruit/cli/stored/examined_run.h"
 #include "bruit/cli/stored/listing_flags.h"
 #include "bruit/cli/stored/run_folder.h"
+#include "bruit/flag_parsers/read_number.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/excerpt.h"
@@ -36,9 +36,9 @@
 #include "bruit/workbench/report/explanation_text.h"
 #include "bruit/workbench/report/failure.h"
 #include "bruit/workbench/report/messages/stale_replies.h"
+#include "bruit/workbench/report/read_run.h"
 #include "bruit/workbench/report/story.h"
 #include "bruit/workbench/trace/trace_reader.h"
-#include "bruit/workbench/report/read_run.h"
 
 namespace bruit::cli {
 namespace {

@@ -18,13 +18,10 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
-#include "bruit/cli/flags/duration_option.h"
 #include "bruit/cli/flags/explore_flags.h"
 #include "bruit/cli/flags/fault_flags.h"
-#include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/shard_flag.h"
 #include "bruit/cli/flags/simulated_strategy.h"
-#include "bruit/cli/flags/strategy_flags.h"
 #include "bruit/cli/interrupt.h"
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/exit_codes.h"
@@ -35,6 +32,9 @@
 #include "bruit/core/coverage_marks.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/make_strategy.h"
+#include "bruit/flag_parsers/duration_option.h"
+#include "bruit/flag_parsers/number_check.h"
+#include "bruit/node_program/strategy_flags.h"
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"

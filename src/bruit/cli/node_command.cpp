@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
-#include "bruit/cli/node_main.h"
-#include "bruit/cli/node_program.h"
 #include "bruit/cli/reference_nodes.h"
+#include "bruit/node_program/node_main.h"
+#include "bruit/node_program/node_program.h"
 #include "bruit/workbench/options/challenge.h"
 
 namespace bruit::cli {

@@ -1,4 +1,4 @@
-// The solutions of examples/ that `bruit node --challenge` runs. They are compiled into the
+// The solutions of challenges/ that `bruit node --challenge` runs. They are compiled into the
 // command, so that `bruit challenge` needs no other file.
 #pragma once
 

@@ -13,8 +13,8 @@
 #include <thread>
 
 #include "bruit/cli/commands.h"
-#include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/output/exit_codes.h"
+#include "bruit/flag_parsers/number_check.h"
 #include "bruit/serve/server.h"
 #include "bruit/serve/site.h"
 #include "bruit/serve/token.h"

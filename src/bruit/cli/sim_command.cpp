@@ -16,7 +16,6 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
-#include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/simulation_flags.h"
 #include "bruit/cli/interrupt.h"
 #include "bruit/cli/output/batch_progress.h"
@@ -28,6 +27,7 @@
 #include "bruit/cli/output/verdict_text.h"
 #include "bruit/cli/single_run.h"
 #include "bruit/core/make_strategy.h"
+#include "bruit/flag_parsers/number_check.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"

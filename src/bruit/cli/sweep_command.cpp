@@ -15,7 +15,6 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
-#include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/shard_flag.h"
 #include "bruit/cli/flags/simulation_flags.h"
 #include "bruit/cli/flags/sweep_grid.h"
@@ -28,6 +27,7 @@
 #include "bruit/cli/output/output_file.h"
 #include "bruit/cli/output/sweep_plot.h"
 #include "bruit/cli/output/sweep_report.h"
+#include "bruit/flag_parsers/number_check.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/input_file.h"
 #include "bruit/workbench/basics/phrases.h"

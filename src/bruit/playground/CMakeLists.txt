@@ -5,7 +5,7 @@ set(module "${CMAKE_CURRENT_BINARY_DIR}/module")
 file(GLOB web CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/web/*.js")
 set(pages "${PROJECT_SOURCE_DIR}/src/bruit/serve/web")
 set(shared live.js film.js cluster_view.js cluster_panel.js traffic_view.js frontier_view.js schedule.js settings.js
-    common.js style.css live.css)
+    common.js copy.js style.css live.css)
 list(TRANSFORM shared PREPEND "${pages}/")
 add_custom_target(playground
   COMMAND "${CMAKE_COMMAND}" -S "${CMAKE_CURRENT_SOURCE_DIR}/module" -B "${module}" -G Ninja

@@ -12,9 +12,11 @@
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "bruit/core/make_strategy.h"
 #include "bruit/maelstrom/json.h"
+#include "bruit/serve/own_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario_text.h"
@@ -50,7 +52,7 @@ class Reader {
   Duration milliseconds(std::string_view name, Duration otherwise, double least) {
     constexpr double day = 86'400'000;
     const std::chrono::duration<double, std::milli> usual = otherwise;
-    return std::chrono::duration_cast<Duration>(
+    return std::chrono::round<Duration>(
         std::chrono::duration<double, std::milli>(number(name, usual.count(), least, day)));
   }
   std::string text(std::string_view name, std::string_view otherwise) {
@@ -61,6 +63,18 @@ class Reader {
           fmt::format("\"{}\": expected a string, found {}", name, json::serialize(*value)));
     }
     return std::string(value->get_string());
+  }
+  std::vector<std::string> texts(std::string_view name) {
+    std::vector<std::string> all;
+    const auto* value = find(name);
+    if (value == nullptr) return all;
+    const auto is_text = [](const json::value& item) { return item.is_string(); };
+    if (!value->is_array() || !std::ranges::all_of(value->get_array(), is_text)) {
+      throw LiveRequestError(fmt::format("\"{}\": expected a list of strings, found {}", name,
+                                         json::serialize(*value)));
+    }
+    for (const json::value& item : value->get_array()) all.emplace_back(item.get_string());
+    return all;
   }
   // One of the names that `parse` knows.
   template <typename Parse>
@@ -93,48 +107,52 @@ class Reader {
   std::set<std::string> asked_;
 };
 
-void read_faults(Reader& reader, TestOptions& test) {
+void refuse_unsupported(const Scenario& scenario) {
+  const auto is_of_disk = [](const TimedFault& timed) {
+    const FaultHosts hosts = row_of(timed.fault).hosts;
+    return hosts == FaultHosts::journals || hosts == FaultHosts::directories;
+  };
+  if (std::ranges::any_of(scenario.faults, is_of_disk)) {
+    throw LiveRequestError(
+        fmt::format("\"schedule\": {} faults are not supported, because these nodes have no disks",
+                    names_of_faults({FaultHosts::journals, FaultHosts::directories})));
+  }
+  if (needs_sandbox(scenario)) {
+    throw LiveRequestError(fmt::format("\"schedule\": {} need a program. Use bruit test",
+                                       names_of_faults({FaultHosts::sandbox})));
+  }
+  if (needs_open_cluster(scenario)) {
+    throw LiveRequestError(
+        "\"schedule\": the members of the live page are fixed. Use bruit sim for join, leave, "
+        "remove, move, clock steps, suspend, snapshot, restore, revert and clone");
+  }
+}
+
+// The options keep only the scenario, as they do under `bruit sim --schedule`.
+void read_faults(Reader& reader, LiveRequest& request) {
+  TestOptions& test = request.test;
+  TestOptions random = test;
   const std::string faults = reader.text("faults", "none");
   if (faults == "partition") {
-    test.partition = true;
+    random.partition = true;
   } else if (faults == "chaos") {
-    test.partition = true;
-    test.faults = chaos();
+    random.partition = true;
+    random.faults = chaos();
   } else if (faults != "none") {
     throw LiveRequestError(
         fmt::format("\"faults\": expected none, partition or chaos, found \"{}\"", faults));
   }
   const std::string schedule = reader.text("schedule", "");
+  const ScenarioBounds bounds{
+      .nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit};
   Scenario scenario;
-  if (reader.has("schedule")) {
-    try {
-      scenario = parse_scenario(
-          schedule,
-          {.nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit});
-    } catch (const ScenarioError& error) {
-      throw LiveRequestError(fmt::format("\"schedule\", {}", error.what()));
-    }
-    const auto is_of_disk = [](const TimedFault& timed) {
-      const FaultHosts hosts = row_of(timed.fault).hosts;
-      return hosts == FaultHosts::journals || hosts == FaultHosts::directories;
-    };
-    if (std::ranges::any_of(scenario.faults, is_of_disk)) {
-      throw LiveRequestError(fmt::format(
-          "\"schedule\": {} faults are not supported, because these nodes have no disks",
-          names_of_faults({FaultHosts::journals, FaultHosts::directories})));
-    }
-    if (needs_sandbox(scenario)) {
-      throw LiveRequestError(fmt::format("\"schedule\": {} need a program. Use bruit test",
-                                         names_of_faults({FaultHosts::sandbox})));
-    }
-    if (needs_open_cluster(scenario)) {
-      throw LiveRequestError(
-          "\"schedule\": the members of the live page are fixed. Use bruit sim for join, leave, "
-          "remove, move, clock steps, suspend, snapshot, restore, revert and clone");
-    }
-  } else {
-    scenario = generate_faults(test);
+  try {
+    scenario = reader.has("schedule") ? parse_scenario(schedule, bounds) : generate_faults(random);
+    request.omitted_faults = add_own_faults(reader.texts("own_faults"), test, scenario);
+  } catch (const ScenarioError& error) {
+    throw LiveRequestError(fmt::format("\"schedule\", {}", error.what()));
   }
+  refuse_unsupported(scenario);
   const std::size_t operations = scenario.operations ? scenario.operations->size() : 0;
   if (static_cast<double>(operations) > live_operations_max) {
     throw LiveRequestError(fmt::format("\"schedule\": expected at most {} operations, found {}",
@@ -145,7 +163,7 @@ void read_faults(Reader& reader, TestOptions& test) {
 
 }  // namespace
 
-SimulationOptions parse_live_request(std::string_view text) {
+LiveRequest parse_live_request(std::string_view text) {
   const auto parsed = maelstrom::read_json(text);
   if (const auto* error = std::get_if<maelstrom::JsonError>(&parsed)) {
     throw LiveRequestError("not JSON: " + error->text);
@@ -153,7 +171,7 @@ SimulationOptions parse_live_request(std::string_view text) {
   const auto* members = std::get<json::value>(parsed).if_object();
   if (members == nullptr) throw LiveRequestError("expected a JSON object");
   Reader reader(*members);
-  SimulationOptions options;
+  LiveRequest options;
   TestOptions& test = options.test;
   const auto nodes = static_cast<std::uint32_t>(reader.integer("nodes", 25, 1, live_nodes_max));
   test.nodes = numbered_nodes(nodes);
@@ -167,7 +185,8 @@ SimulationOptions parse_live_request(std::string_view text) {
     throw LiveRequestError(fmt::format("\"rate\" times \"seconds\": expected at most {} operations",
                                        live_operations_max));
   }
-  test.time_limit = std::chrono::duration_cast<Duration>(std::chrono::duration<double>(seconds));
+  test.time_limit =
+      std::chrono::round<std::chrono::milliseconds>(std::chrono::duration<double>(seconds));
   test.latency = reader.milliseconds("latency_ms", std::chrono::milliseconds(100), 0);
   if (test.latency > longest_latency) {
     throw LiveRequestError("\"latency_ms\": expected at most an hour");
@@ -186,7 +205,7 @@ SimulationOptions parse_live_request(std::string_view text) {
   budget.worst = reader.milliseconds("max_latency_ms", budget.worst, 1);
   budget.median = reader.milliseconds("median_latency_ms", budget.median, 1);
   strategy.flush_interval = reader.milliseconds("flush_ms", strategy.flush_interval, 1);
-  read_faults(reader, test);
+  read_faults(reader, options);
   reader.refuse_others();
   return options;
 }

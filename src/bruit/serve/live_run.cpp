@@ -14,6 +14,8 @@
 #include <variant>
 #include <vector>
 
+#include "bruit/core/duration.h"
+#include "bruit/core/make_strategy.h"
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/faults/fault_state.h"
@@ -149,6 +151,10 @@ class Recorder final : public EventLog {
                          .at = microseconds_of(now)};
   }
   void on_fault(const Fault& fault, Time now) override {
+    if (const auto* kill = std::get_if<Kill>(&fault)) {
+      crash_at_.push_back(microseconds_of(now));
+      crash_node_.push_back(kill->node);
+    }
     state_.apply(fault, now);
     add_fault(to_text(fault, test_.nodes), now);
   }
@@ -180,6 +186,7 @@ class Recorder final : public EventLog {
     out["visible"] = {{"at", numbers(visible_at_)},
                       {"node", numbers(visible_node_)},
                       {"value", numbers(visible_value_)}};
+    out["crashes"] = {{"at", numbers(crash_at_)}, {"node", numbers(crash_node_)}};
     out["faults"] = std::move(faults_);
     return out;
   }
@@ -227,6 +234,8 @@ class Recorder final : public EventLog {
   std::vector<std::int64_t> visible_at_;
   std::vector<std::uint32_t> visible_node_;
   std::vector<ElementId> visible_value_;
+  std::vector<std::int64_t> crash_at_;
+  std::vector<std::uint32_t> crash_node_;
   struct Value {
     std::string text;
     std::uint32_t node = 0;  // where it was broadcast
@@ -242,6 +251,8 @@ json::object figures_of(const SimulationResult& result) {
                        {"lost", result.lost},
                        {"died", result.invariants.died},
                        {"passed", result.passed()},
+                       {"outcome", to_string(result.outcome())},
+                       {"why", describe_failure(result)},
                        {"seed", result.seed},
                        {"trace_hash", fmt::format("{:016x}", result.trace_hash)}};
   const auto messages = static_cast<double>(result.net.servers.msg_count);
@@ -265,13 +276,38 @@ json::object figures_of(const SimulationResult& result) {
   return figures;
 }
 
+// It has no flag that `bruit sim` would refuse or note as being without effect.
+std::string sim_command_of(const SimulationOptions& options, std::string_view schedule) {
+  using core::format_duration;
+  const TestOptions& test = options.test;
+  const core::StrategyOptions& strategy = options.strategy;
+  std::string text = fmt::format("bruit sim --strategy {}", core::to_string(strategy.kind));
+  if (strategy.kind == core::StrategyKind::rounds) {
+    text += fmt::format(" --max-latency {} --median-latency {}",
+                        format_duration(strategy.rounds.budget.worst),
+                        format_duration(strategy.rounds.budget.median));
+  } else if (strategy.kind == core::StrategyKind::batched_tree) {
+    text += " --flush-interval " + format_duration(strategy.flush_interval);
+  }
+  text += fmt::format(" --node-count {} --time-limit {}", test.nodes.size(),
+                      format_duration(test.time_limit));
+  if (!test.scenario->operations) text += fmt::format(" --rate {}", test.rate);
+  return text + fmt::format(" --latency {} --latency-dist {} --network {} --seed {} "
+                            "--schedule - <<'END'\n{}END\n",
+                            format_duration(test.latency), to_string(test.latency_distribution),
+                            to_string(test.network), test.seed, schedule);
+}
+
 }  // namespace
 
-std::string run_live(const SimulationOptions& options) {
+std::string run_live(const LiveRequest& options) {
   Recorder recorder(options.test);
   const SimulationResult result = simulate(options, &recorder);
   json::object out = recorder.write();
-  out["schedule"] = to_text(*options.test.scenario, options.test.nodes);
+  const std::string schedule = to_text(*options.test.scenario, options.test.nodes);
+  out["schedule"] = schedule;
+  out["omitted_faults"] = json::array(options.omitted_faults.begin(), options.omitted_faults.end());
+  out["command"] = sim_command_of(options, schedule);
   out["figures"] = figures_of(result);
   return json::serialize(out);
 }

@@ -24,17 +24,20 @@ inline constexpr std::size_t live_broken_links_max = 1'000'000;
 // Runs it. All times are whole microseconds since the load began:
 //
 //     {"nodes": ["n0", ...], "load_us": N, "end_us": N, "schedule": "...",
+//      "omitted_faults": ["...", ...],                 as in LiveRequest
+//      "command": "bruit sim ...",                     for a shell; it repeats the run
 //      "film_us": N,                                   up to here "messages" are complete
 //      "messages": {"sent": [...], "ended": [...], "from": [...], "to": [...], "type": [...],
 //                   "values": [...], "lost": [...]},   ended: arrived or lost, -1 if neither
 //      "types": ["gather", ...],                       which "type" counts
 //      "values": [{"text": "0", "node": 3, "at": N}, ...],           as they were broadcast
 //      "visible": {"at": [...], "node": [...], "value": [...]},      in order of time
+//      "crashes": {"at": [...], "node": [...]},        each takes all values from its node
 //      "faults": [{"at": N, "text": "...", "cut": [[0, 1], ...], "stalled": [...],
 //                  "dead": [...], "frozen": [...]}],
-//      "figures": {...}}
+//      "figures": {...}}                              with the verdict of `bruit sim`
 //
 // Throws LiveRequestError if there are more messages or broken links than the limits above.
-std::string run_live(const workbench::SimulationOptions& options);
+std::string run_live(const LiveRequest& options);
 
 }  // namespace bruit::serve

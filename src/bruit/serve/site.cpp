@@ -138,6 +138,7 @@ constexpr WebFile web_files[] = {
     {"style.css", embedded::style_css},
     {"live.css", embedded::live_css},
     {"common.js", embedded::common_js},
+    {"copy.js", embedded::copy_js},
     {"runs.js", embedded::runs_js},
     {"run.js", embedded::run_js},
     {"compare.js", embedded::compare_js},

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "bruit/cli/flags/fault_names.h"
-#include "bruit/cli/flags/read_number.h"
+#include "bruit/flag_parsers/read_number.h"
 #include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {

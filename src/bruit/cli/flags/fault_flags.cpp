@@ -16,9 +16,9 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/cli/flags/duration_option.h"
 #include "bruit/cli/flags/fault_names.h"
-#include "bruit/cli/flags/number_check.h"
+#include "bruit/flag_parsers/duration_option.h"
+#include "bruit/flag_parsers/number_check.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/input_file.h"
 #include "bruit/workbench/faults/disk_faults.h"

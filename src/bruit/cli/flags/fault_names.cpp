@@ -10,9 +10,9 @@
 #include <stdexcept>
 #include <utility>
 
-#include "bruit/cli/flags/read_number.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/text/suggestion.h"
+#include "bruit/flag_parsers/read_number.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/typed_text.h"

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "bruit/cli/flags/duration_option.h"
-#include "bruit/cli/flags/number_check.h"
 #include "bruit/core/duration.h"
+#include "bruit/flag_parsers/duration_option.h"
+#include "bruit/flag_parsers/number_check.h"
 #include "bruit/workbench/basics/phrases.h"
 
 namespace bruit::cli {

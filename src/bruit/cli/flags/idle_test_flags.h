@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "bruit/cli/flags/fault_flags.h"
-#include "bruit/cli/flags/idle_flag.h"
+#include "bruit/flag_parsers/idle_flag.h"
 #include "bruit/workbench/options/options.h"
 
 namespace bruit::cli {

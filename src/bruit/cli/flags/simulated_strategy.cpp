@@ -5,12 +5,33 @@
 #include <CLI/Error.hpp>
 #include <utility>
 
-#include "bruit/cli/flags/duration_option.h"
-#include "bruit/cli/flags/idle_flag.h"
-#include "bruit/cli/flags/strategy_flags.h"
 #include "bruit/core/duration.h"
+#include "bruit/core/strategies/rounds/planner.h"
+#include "bruit/flag_parsers/duration_option.h"
+#include "bruit/flag_parsers/idle_flag.h"
+#include "bruit/node_program/strategy_flags.h"
+#include "bruit/terminal/screen.h"
+#include "bruit/workbench/basics/figures.h"
 
 namespace bruit::cli {
+namespace {
+
+// Warns if `rounds` will be late even without faults.
+void warn_of_budget(const core::StrategyOptions& options, const workbench::TestOptions& test) {
+  if (options.kind != core::StrategyKind::rounds) return;
+  const auto count = static_cast<std::uint32_t>(test.nodes.size());
+  if (core::can_keep_budget(options.rounds, count, test.latency)) return;
+  const core::Budget& budget = options.rounds.budget;
+  terminal::warn(
+      "warning: values may be late: {} nodes with hops of {:.0f} ms{} cannot meet --max-latency "
+      "{:.0f}ms --median-latency {:.0f}ms. Raise the budget\n",
+      count, workbench::milliseconds_of(test.latency),
+      options.rounds.fan_out < count - 1 ? fmt::format(" and --fan-out {}", options.rounds.fan_out)
+                                         : std::string(),
+      workbench::milliseconds_of(budget.worst), workbench::milliseconds_of(budget.median));
+}
+
+}  // namespace
 
 void SimulatedStrategy::add_to(CLI::App& app) {
   app_ = &app;

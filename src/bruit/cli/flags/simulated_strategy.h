@@ -5,8 +5,8 @@
 #include <CLI/App.hpp>
 #include <optional>
 
-#include "bruit/cli/flags/idle_flag.h"
 #include "bruit/core/strategy_options.h"
+#include "bruit/flag_parsers/idle_flag.h"
 #include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::cli {

@@ -12,12 +12,12 @@
 #include <stdexcept>
 #include <string_view>
 
-#include "bruit/cli/flags/every_option.h"
-#include "bruit/cli/flags/idle_flag.h"
 #include "bruit/cli/flags/simulation_flags.h"
-#include "bruit/cli/flags/strategy_flags.h"
 #include "bruit/cli/flags/value_list.h"
 #include "bruit/core/make_strategy.h"
+#include "bruit/flag_parsers/every_option.h"
+#include "bruit/flag_parsers/idle_flag.h"
+#include "bruit/node_program/strategy_flags.h"
 #include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {

@@ -12,10 +12,10 @@
 #include <set>
 #include <stdexcept>
 
-#include "bruit/cli/flags/duration_option.h"
 #include "bruit/cli/flags/fault_names.h"
-#include "bruit/cli/flags/number_check.h"
-#include "bruit/cli/flags/read_number.h"
+#include "bruit/flag_parsers/duration_option.h"
+#include "bruit/flag_parsers/number_check.h"
+#include "bruit/flag_parsers/read_number.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/input_file.h"

@@ -5,8 +5,8 @@
 #include <CLI/Validators.hpp>
 #include <chrono>
 
-#include "bruit/cli/flags/duration_option.h"
-#include "bruit/cli/flags/number_check.h"
+#include "bruit/flag_parsers/duration_option.h"
+#include "bruit/flag_parsers/number_check.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/judge/judge.h"

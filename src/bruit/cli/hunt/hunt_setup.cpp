@@ -14,8 +14,6 @@
 #include "bruit/application/file/application_file.h"
 #include "bruit/cli/application_flags.h"
 #include "bruit/cli/flags/fault_names.h"
-#include "bruit/cli/flags/idle_flag.h"
-#include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/test_flags.h"
 #include "bruit/cli/flags/virtual_time_check.h"
 #include "bruit/cli/hints/stray_argument.h"
@@ -27,6 +25,8 @@
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/search/round_report.h"
 #include "bruit/cli/output/status_line.h"
+#include "bruit/flag_parsers/idle_flag.h"
+#include "bruit/flag_parsers/number_check.h"
 #include "bruit/platform/wait_state.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/phrases.h"
@@ -140,8 +140,8 @@ HuntSetup::HuntSetup(CLI::App& command)
       ->check(check_models, "");
   command
       .add_option("--challenge", challenge_,
-                  "Search only within this challenge: its workload, nodes, clients, latency, "
-                  "consistency model and faults")
+                  "Search only within this challenge: its workload, nodes, clients, consistency "
+                  "model and faults, and its latency, or up to 50 ms if it has none")
       ->type_name("NAME")
       ->transform(CLI::IsMember(single_challenges(), CLI::ignore_case))
       ->excludes("--kinds", "--node-count", "--exact-node-count", "--consistency-models");
@@ -380,7 +380,8 @@ workbench::HuntPlan HuntSetup::make_plan() const {
   plan.has_servers = sockets_.has_server();
   sockets_.expect_room_for(
       std::max(plan.nodes_most, plan.long_test_nodes(workbench::long_test_sizes.back())));
-  plan.has_real_threads = !bounds_.is_counted() && !date();  // They would run at the real date.
+  // Real threads would run at the real date.
+  plan.has_real_threads = !bounds_.is_counted() && !date() && !needs_virtual_time_;
   plan.syncs_first = !skips_initial_sync_;
   plan.event_limit = event_limit_;
   plan.has_directories =

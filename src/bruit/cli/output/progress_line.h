@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "bruit/cli/output/status_line.h"
 #include "bruit/workbench/engine/engine.h"
@@ -16,6 +17,8 @@ class ProgressLine {
   void show(const workbench::Progress& progress);
   // The same for an application, whose steps have no fixed length.
   void show_step(const workbench::Progress& progress);
+  // Prints whole lines that stay.
+  void print_above(std::string_view lines) const { line_.print_above(lines); }
 
  private:
   std::string label_;

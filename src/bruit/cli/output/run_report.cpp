@@ -42,7 +42,8 @@ std::string first_line(const workbench::TestRun& run) {
   return "The test is inconclusive:";
 }
 
-void print_from_first_line(std::string_view start, const workbench::TestRun& run) {
+void print_from_first_line(std::string_view start, const workbench::TestRun& run,
+                           bool suggests_explain) {
   print_verdict_text(stderr, run.verdict.missed.empty() ? exit_code_of(run) : exit_invalid,
                      fmt::format("{}{}\n", start, first_line(run)));
   Verdict below = run.verdict;
@@ -51,7 +52,7 @@ void print_from_first_line(std::string_view start, const workbench::TestRun& run
     if (below.validity() == Validity::invalid) say("The test was INVALID before that:\n");
   }
   print_fitted(stderr, below.details());
-  if (run.verdict.validity() == Validity::invalid && !run.early_end && run.store_error.empty()) {
+  if (suggests_explain && run.store_error.empty()) {
     terminal::warn("For details, run `bruit explain {}`.\n", run.folder.string());
   }
   if (!run.store_error.empty()) {
@@ -71,16 +72,16 @@ void print_verdict(const workbench::TestRun& run) {
   say("seed {}; files in {}\n", seed, run.folder.string());
   if (run.report) say("report: {}\n", workbench::report::file_url(*run.report));
   say("\n");
-  print_from_first_line({}, run);
+  print_from_first_line({}, run, run.verdict.validity() == Validity::invalid && !run.early_end);
 }
 
 void print_findings(std::string_view name, const workbench::TestRun& run) {
   const Verdict& verdict = run.verdict;
-  const bool nothing_to_say =
-      exit_code_of(run) == exit_valid && verdict.missed.empty() && verdict.findings.empty();
-  if (nothing_to_say) return;
+  const bool has_passed = exit_code_of(run) == exit_valid && verdict.missed.empty();
+  if (has_passed && verdict.findings.empty()) return;
+  const bool was_interrupted = run.early_end && run.early_end->kind == EarlyEnd::Kind::interrupt;
   say("\n");
-  print_from_first_line(fmt::format("{}: ", name), run);
+  print_from_first_line(fmt::format("{}: ", name), run, !has_passed && !was_interrupted);
 }
 
 int exit_code_of(const workbench::TestRun& run) {

@@ -8,7 +8,7 @@
 #include <chrono>
 #include <cstdint>
 
-#include "bruit/cli/flags/duration_option.h"
+#include "bruit/flag_parsers/duration_option.h"
 
 namespace bruit::cli {
 

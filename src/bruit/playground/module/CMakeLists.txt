@@ -23,6 +23,7 @@ add_executable(bruit ${core} ${rooms} ${invariants}
   "${source}/maelstrom/numbers/decimal.cpp" "${source}/maelstrom/errors.cpp" "${source}/maelstrom/json.cpp"
   "${source}/maelstrom/numbers/long_exponents.cpp" "${source}/maelstrom/message.cpp" "${source}/maelstrom/services.cpp"
   "${source}/serve/frontier.cpp" "${source}/serve/live_request.cpp" "${source}/serve/live_run.cpp"
+  "${source}/serve/own_faults.cpp"
   "${source}/workbench/simulator/simulation.cpp" "${source}/workbench/simulator/time_needed.cpp"
   "${source}/workbench/simulator/in_process_host.cpp" "${source}/workbench/simulator/sweep/lower_bound.cpp"
   "${source}/workbench/check/reasons.cpp" "${source}/workbench/check/availability.cpp"

@@ -51,12 +51,12 @@ export class ClusterPanel {
     this.section.style.setProperty("--own", `var(--${this.kind})`);
     this.what.textContent = STRATEGIES[this.kind].what;
     this.canvas.setAttribute("aria-label", `${film.nodes.length} nodes with the strategy ${STRATEGIES[this.kind].name}. The up and down keys select a node, or a second node with Shift. Escape clears the selection.`);
-    const { msgs_per_op: cost, propagation_worst_ms: worst, unfinished } = film.figures;
+    const { msgs_per_op: cost, propagation_worst_ms: worst, lost, outcome } = film.figures;
     const isLate = worst > deadline_ms;
     const end = worst === undefined ? "no value reached every node" : `last node after ${duration(Math.round(worst))}${isLate ? ", too late" : ""}`;
-    const missed = unfinished > 0 ? `, ${count(unfinished)} not delivered to every node` : "";
+    const missed = lost > 0 ? `, ${count(lost)} lost` : outcome === "failed" ? ", failed" : "";
     this.whole.textContent = `${ratio(cost)} messages/op, ${end}${missed}`;
-    this.whole.classList.toggle("late", isLate || unfinished > 0);
+    this.whole.classList.toggle("late", isLate || outcome === "failed");
   }
 
   // `look`: as drawCluster() has it, without film and colour.

@@ -49,9 +49,9 @@ export function nodeAt(places, x, y) {
 function drawClock(context, places, look, colour) {
   const { film, time, value, deadline } = look;
   if (!value || value.at > time) return;
-  const whole = timeToAll(film, value);
-  const isDone = whole !== undefined && value.at + whole <= time;
-  const waited = isDone ? whole : time - value.at;
+  const holding = holders(film, value, time).size;
+  const isDone = holding === film.nodes.length;
+  const waited = isDone ? timeToAll(film, value) : time - value.at;
   const isLate = waited > deadline;
   const [x, y] = [context.canvas.clientWidth / 2, context.canvas.clientHeight / 2];
   context.textAlign = "center";
@@ -68,7 +68,7 @@ function drawClock(context, places, look, colour) {
   context.font = `600 ${Math.round(places.ring * 0.24)}px system-ui, sans-serif`;
   write(`${Math.round(waited / 1000).toLocaleString("en")} ms`, 0.05);
   context.font = `${Math.max(10, Math.round(places.ring * 0.1))}px system-ui, sans-serif`;
-  const words = isDone ? (isLate ? "everywhere, too late" : "everywhere, in time") : `on ${holders(value, time)} of ${film.nodes.length} nodes`;
+  const words = isDone ? (isLate ? "everywhere, too late" : "everywhere, in time") : `on ${holding} of ${film.nodes.length} nodes`;
   write(words, 0.22);
 }
 
@@ -132,7 +132,7 @@ function drawMessages(context, places, { film, time, colour: own }, colour) {
 function drawNodes(context, places, look, colour) {
   const { film, time, value, deadline, chosen } = look;
   const { dead, frozen } = brokenAt(film, time);
-  const gotAt = new Map(value?.journey.map(([at, node]) => [node, at]));
+  const gotAt = holders(film, value, time);
   const isLate = value && time > value.at + deadline;
   film.nodes.forEach((name, node) => {
     const [x, y] = places.at[node];

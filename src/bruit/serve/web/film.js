@@ -18,19 +18,10 @@ export function makeFilm(answer) {
   const { messages, visible, values, nodes } = answer;
   const film = { ...answer };
   film.longestFlight = messages.sent.reduce((longest, sent, i) => Math.max(longest, messages.ended[i] - sent), 0);
-  for (const value of values) value.journey = []; // [time, node], in order of time
-  const has = new Uint8Array(values.length * nodes.length);
-  visible.at.forEach((time, i) => {
-    const [value, node] = [visible.value[i], visible.node[i]];
-    const place = value * nodes.length + node;
-    if (has[place] !== 0) return; // who starts again shows what it has again
-    has[place] = 1;
-    values[value]?.journey.push([time, node]);
-  });
-  // A value may also have been everywhere, and have died with the nodes since.
-  const { lost, died } = answer.figures;
-  const missed = values.filter((value) => value.journey.length < nodes.length).length;
-  film.figures = { ...answer.figures, unfinished: Math.max(missed, lost + died) };
+  for (const value of values) value.arrivals = []; // [time, node], in order of time; again after a restart
+  visible.at.forEach((time, i) => values[visible.value[i]]?.arrivals.push([time, visible.node[i]]));
+  film.crashesOf = nodes.map(() => []);
+  answer.crashes.at.forEach((time, i) => film.crashesOf[answer.crashes.node[i]].push(time));
   film.byText = new Map(values.map((value) => [value.text, value]));
   film.broadcastAt = values.map((value) => value.at).sort((a, b) => a - b);
   film.faultsAt = answer.faults.map((fault) => fault.at);
@@ -44,16 +35,22 @@ const HEALTHY = { text: "", cut: [], stalled: [], dead: [], frozen: [] };
 // What is broken at a moment, and the fault that came last.
 export const brokenAt = (film, time) => film.faults[countUpTo(film.faultsAt, time) - 1] ?? HEALTHY;
 
-// How long a value took to be on all nodes; undefined if it never was.
+// How long a value took until each node had had it once; undefined if one never had it.
 export function timeToAll(film, value) {
-  return value.journey.length === film.nodes.length ? value.journey.at(-1)[0] - value.at : undefined;
+  const reached = new Set();
+  const last = value.arrivals.find(([, node]) => reached.add(node).size === film.nodes.length);
+  return last && last[0] - value.at;
 }
 
-// How many nodes have a value at a moment.
-export function holders(value, time) {
-  let count = 0;
-  while (count < value.journey.length && value.journey[count][0] <= time) ++count;
-  return count;
+// The nodes that have a value at a moment, each with the time at which it got it. A crash takes it away.
+export function holders(film, value, time) {
+  const gotAt = new Map();
+  for (const [at, node] of value?.arrivals ?? []) {
+    if (at > time) break;
+    const crashes = film.crashesOf[node];
+    if (at > (crashes[countUpTo(crashes, time) - 1] ?? -1)) gotAt.set(node, at);
+  }
+  return gotAt;
 }
 
 // The event before or after a moment: something sent, arrived, shown or broken.

@@ -5,24 +5,23 @@
 // was before that moment comes out the same, so the films go on from there.
 import { ClusterPanel } from "./cluster_panel.js";
 import { count, duration, element, milliseconds, ratio } from "./common.js";
+import { addCopyBox } from "./copy.js";
 import { countUpTo, makeFilm, nextEvent } from "./film.js";
 import { drawFrontier } from "./frontier_view.js";
-import { NO_FAULTS, showPossible, withFault } from "./schedule.js";
+import { showPossible } from "./schedule.js";
 import { chosenSettings, makeForm, readAddress, STRATEGIES, strategyNames, writeAddress } from "./settings.js";
 import { frontier, pages, simulate } from "./simulator.js";
 import { drawTraffic } from "./traffic_view.js";
 
 const at = (id) => document.getElementById(id);
 const DEADLINE = { least: 20, most: 10_000 }; // milliseconds
-const USUAL = { left: "tree", right: "rounds", deadline: "600", schedule: "" };
+const USUAL = { left: "tree", right: "rounds", deadline: "600", schedule: [] };
 const MESSAGES = 400_000; // that a film is simulated for, about
 const OPERATIONS = 20_000; // that a simulation may have
 
 let deadline = Number(USUAL.deadline); // milliseconds
-let schedule; // by hand; nothing: drawn by the simulation, as the settings say
-let drawn; // the schedule of the run that was asked for, once it is known
-let accepted = {}; // both, of the last run that was not refused
-let struck = []; // faults by hand that wait for it: [microseconds, fault]
+let ownFaults = []; // schedules that were typed, and a line for each click; the simulation adds them to the random faults
+let accepted = []; // those of the last run that was not refused
 let now = 1e6; // microseconds; at first when messages are under way
 let playing = false;
 let looping = true; // until somebody takes the film into their hands
@@ -52,6 +51,8 @@ const hands = {
   },
 };
 const panels = [new ClusterPanel(at("left"), USUAL.left, hands), new ClusterPanel(at("right"), USUAL.right, hands)];
+const commands = ["left", "right"].map((side) => addCopyBox(at("copies"), `${side}_command`, `command of the ${side} cluster`, 4));
+const link = addCopyBox(at("copies"), "link", "link", 2);
 const films = () => panels.map((panel) => panel.film);
 const isReady = () => films().every((film) => film !== null);
 
@@ -76,10 +77,8 @@ function secondsOf(settings) {
 
 function requestOf(strategy) {
   const settings = chosenSettings();
-  const request = { ...settings, strategy, max_latency_ms: deadline, seconds: secondsOf(settings),
+  return { ...settings, strategy, max_latency_ms: deadline, seconds: secondsOf(settings), own_faults: ownFaults,
     median_latency_ms: settings.median_latency_ms ?? deadline, flush_ms: batchTimeout(settings) };
-  if (schedule !== undefined) request.schedule = schedule;
-  return request;
 }
 
 const showError = (error) => { at("error").textContent = error ? String(error.message ?? error) : ""; };
@@ -88,9 +87,7 @@ const showError = (error) => { at("error").textContent = error ? String(error.me
 // only the latest is simulated next.
 function run() {
   ++asked;
-  drawn = schedule;
-  writeAddress({ left: panels[0].strategy, right: panels[1].strategy, deadline: String(deadline),
-    schedule: (schedule ?? "").replace(/ +/g, " ") }, USUAL);
+  writeAddress({ left: panels[0].strategy, right: panels[1].strategy, deadline: String(deadline), schedule: ownFaults }, USUAL);
   return (asking ??= answerLatest());
 }
 
@@ -107,21 +104,21 @@ async function answer(question) {
     const answers = await Promise.all(panels.map((panel) => simulate(requestOf(panel.strategy))));
     if (question !== asked) return;
     showError();
-    drawn = answers[1].schedule;
-    accepted = { schedule, drawn };
-    at("schedule").value = drawn;
+    accepted = ownFaults;
+    at("schedule").value = answers[1].schedule;
+    commands.forEach((box, i) => { box.value = answers[i].command; });
+    link.value = location.origin + location.pathname + location.hash; // The query may have the server's token.
+    showOmittedFaults(answers[1]);
     panels.forEach((panel, i) => panel.take(makeFilm(answers[i]), deadline));
     chosen = chosen.filter((node) => node < answers[0].nodes.length);
     showRun();
     explore();
-    strike();
   } catch (error) {
     if (question !== asked) return;
-    struck = [];
     showError(error);
     document.querySelector("main").classList.add("refused");
     play(false);
-    ({ schedule, drawn } = accepted);
+    ownFaults = accepted;
   }
 }
 
@@ -182,11 +179,12 @@ function headline(left, right) {
   return `${shown} times ${times > 1 ? "fewer" : "more"} messages`;
 }
 
-// What a cluster did not do; nothing if it did all.
-function failureOf({ name, unfinished, propagation_worst_ms: worst }) {
-  const values = unfinished === 1 ? "value" : "values";
-  const what = [unfinished > 0 ? `does not deliver ${count(unfinished)} ${values} to every node` : "",
-    worst > deadline ? "is too late" : ""].filter(Boolean);
+const valuesOf = (number) => `${count(number)} ${number === 1 ? "value" : "values"}`;
+
+// What is wrong with a cluster; nothing if all is well. The deadline is the page's, and the rest is the simulator's verdict.
+function failureOf({ name, outcome, lost, propagation_worst_ms: worst }) {
+  const verdicts = { failed: lost > 0 ? `loses ${valuesOf(lost)}` : "breaks an invariant", unknown: "has an inconclusive run", "ended early": "ended early" };
+  const what = [verdicts[outcome], worst > deadline ? "is too late" : ""].filter(Boolean);
   return what.length > 0 ? [`${name} ${what.join(" and ")}`] : [];
 }
 
@@ -199,9 +197,19 @@ function showVerdict() {
     return;
   }
   const failures = [left, right].flatMap(failureOf);
-  const end = failures.length === 0 ? "Nothing is lost, nothing is late." : `But ${failures.join(", and ")}.`;
+  const died = Math.max(left.died, right.died);
+  const end = failures.length > 0 ? `But ${failures.join(", and ")}.` : died > 0 ? "Both pass." : "Nothing is lost, nothing is late.";
+  const excused = died > 0 ? ` A crash destroyed the only copy of up to ${valuesOf(died)}, which counts against neither.` : "";
   at("verdict").replaceChildren(element("strong", {}, headline(left, right)),
-    `${right.name} against ${left.name}: same values, same network, same deadline. ${end}`);
+    `${right.name} against ${left.name}: same values, same network, same deadline. ${end}${excused}`);
+}
+
+// The faults stay in the address, and return with a scene that has room for them.
+function showOmittedFaults({ omitted_faults: omitted, nodes, load_us: load }) {
+  const more = omitted.length > 3 ? `, and ${omitted.length - 3} more` : "";
+  const reason = load < Math.floor(chosenSettings().seconds * 1000) * 1000 ? " The page has shortened the load to limit the number of messages." : "";
+  at("omitted").textContent = omitted.length === 0 ? ""
+    : `This run has ${nodes.length} nodes and ${load / 1e6} s of load, so it leaves out: ${omitted.slice(0, 3).join("; ")}${more}.${reason}`;
 }
 
 function showFigures() {
@@ -211,10 +219,10 @@ function showFigures() {
     ["Propagation latency, worst", (figures) => milliseconds(figures.propagation_worst_ms)],
     ["Stable latency, median", (figures) => milliseconds(figures.stable_median_ms)],
     ["Stable latency, worst", (figures) => milliseconds(figures.stable_worst_ms)],
-    ["Values not delivered to every node", (figures) => count(figures.unfinished)],
     ["Values lost", (figures) => count(figures.lost)],
     ["Values lost with their only holder", (figures) => count(figures.died)],
-    ["All invariants held", (figures) => (figures.passed ? "yes" : ["no", ...figures.violations.slice(0, 3)].join("; "))],
+    ["All invariants held", ({ violations }) => (violations.length === 0 ? "yes" : "no")],
+    ["Verdict", ({ outcome, why }) => (why ? `${outcome}: ${why}` : outcome)],
     ["Trace hash", (figures) => figures.trace_hash],
   ];
   at("figures").replaceChildren(
@@ -296,15 +304,15 @@ function stepTo(direction) {
 function intervene(fault) {
   const { load_us: load } = films()[0];
   if (now >= load) return showError(`A fault cannot start after the load ends at ${load / 1e6} s. Rewind to an earlier time.`);
-  struck.push([now, fault]);
-  strike();
+  // A later time would put the fault after the moment that is shown.
+  ownFaults = [...ownFaults, `${Math.floor(now)}us ${fault}`];
+  run();
 }
 
-// Into the schedule with what was struck. That of a run on its way may not be known yet.
-function strike() {
-  if (struck.length === 0 || drawn === undefined) return;
-  schedule = struck.reduce((text, [time, fault]) => withFault(text, time, fault), drawn);
-  struck = [];
+// The text replaces the random faults too, because the page has shown them as a part of it.
+function replaceFaults(schedules) {
+  at("faults").value = "none";
+  ownFaults = schedules;
   run();
 }
 
@@ -312,7 +320,7 @@ const inRange = (time) => Math.min(DEADLINE.most, Math.max(DEADLINE.least, time)
 const sliderOf = (time) => Math.log(time / DEADLINE.least) / Math.log(DEADLINE.most / DEADLINE.least);
 function showDeadline() {
   at("deadline").value = sliderOf(deadline);
-  at("deadline_text").textContent = duration(deadline);
+  at("deadline_text").textContent = at("deadline").ariaValueText = duration(deadline);
 }
 let waiting = 0;
 function setDeadline(time) {
@@ -324,6 +332,13 @@ function setDeadline(time) {
 }
 
 at("deadline").addEventListener("input", () => setDeadline(DEADLINE.least * (DEADLINE.most / DEADLINE.least) ** Number(at("deadline").value)));
+// The slider's own step is so small that the rounding to two digits would undo it.
+at("deadline").addEventListener("keydown", (event) => {
+  const direction = { ArrowRight: 1, ArrowUp: 1, ArrowLeft: -1, ArrowDown: -1 }[event.key];
+  if (direction === undefined) return;
+  event.preventDefault();
+  setDeadline(deadline + direction * 10 ** (Math.floor(Math.log10(deadline + direction / 2)) - 1));
+});
 at("frontier").addEventListener("click", (event) => {
   const strategy = event.target.closest("g")?.dataset.strategy;
   if (strategy && strategy !== panels[1].strategy) {
@@ -341,11 +356,8 @@ at("time").addEventListener("input", () => { takeOver(); moveTo(Number(at("time"
 at("play").addEventListener("click", () => { looping = false; play(!playing); });
 at("back").addEventListener("click", () => stepTo(-1));
 at("forth").addEventListener("click", () => stepTo(1));
-at("apply").addEventListener("click", () => { schedule = at("schedule").value; run(); });
-at("clear").addEventListener("click", () => {
-  schedule = chosenSettings().faults === "none" ? undefined : NO_FAULTS;
-  run();
-});
+at("apply").addEventListener("click", () => replaceFaults([at("schedule").value.replace(/ +/g, " ")]));
+at("clear").addEventListener("click", () => replaceFaults([]));
 at("value").addEventListener("change", () => {
   const value = films()[0]?.byText.get(at("value").value);
   takeOver();
@@ -367,8 +379,6 @@ at("pages").append(...pages.map(([title, address]) =>
   element("a", address === location.pathname ? { href: address, ariaCurrent: "page" } : { href: address }, title)));
 makeForm(at("options"), (name) => {
   if (name === "nodes") letGo();
-  // A schedule belongs to what it was made for.
-  if (["nodes", "seconds", "seed", "faults"].includes(name)) schedule = undefined;
   run();
 });
 
@@ -376,7 +386,7 @@ makeForm(at("options"), (name) => {
 function followAddress() {
   const address = readAddress(USUAL);
   deadline = inRange(Number(address.deadline) || Number(USUAL.deadline));
-  schedule = address.schedule || undefined;
+  ownFaults = address.schedule;
   chosen = [];
   retuned = "";
   ["left", "right"].forEach((side, i) => {

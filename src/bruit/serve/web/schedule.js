@@ -1,25 +1,6 @@
-// The schedule of faults, as text (scenario_text.h): what is done to the clusters by hand becomes a
-// line of it.
+// The buttons that inject faults. Each fault is a line of a schedule (scenario_text.h), without its time.
 import { element } from "./common.js";
 import { brokenAt } from "./film.js";
-
-export const NO_FAULTS = "scenario 1\n";
-const UNITS = { ns: 1e-3, us: 1, ms: 1e3, s: 1e6, min: 6e7, h: 3.6e9 };
-
-// In microseconds; -1 for a comment and the first line.
-function timeOf(line) {
-  const match = /^\s*(\d+(?:\.\d+)?)(ns|us|ms|s|min|h)\b/.exec(line);
-  return match ? Number(match[1]) * UNITS[match[2]] : line.trim() === "0" ? 0 : -1;
-}
-
-// The schedule with one more fault, at its place in time.
-export function withFault(schedule, time, what) {
-  const lines = schedule.split("\n").filter((line) => line.trim() !== "");
-  let place = lines.length;
-  while (place > 1 && timeOf(lines[place - 1]) > time) --place;
-  lines.splice(place, 0, `${Math.round(time)}us ${what}`);
-  return `${lines.join("\n")}\n`;
-}
 
 // What can be done to the chosen nodes (one or two) at a moment: [[title, fault], ...].
 function possible(film, time, chosen) {

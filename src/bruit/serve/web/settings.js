@@ -51,13 +51,13 @@ export function chosenSettings() {
 const atFirst = (how) => String(how.choices ? Object.keys(how.choices)[0] : how.value);
 
 // The address has what differs from how the page begins: fields, and of `usual` whatever is there.
-// Sets the fields, all of them, and returns the others: {left: "tree", ...}.
+// Sets the fields, all of them, and returns the others: {left: "tree", ...}. A list repeats its name.
 export function readAddress(usual) {
   const address = new URLSearchParams(location.hash.slice(1));
   for (const [name, , how] of [...FIELDS, ...MORE]) {
     document.getElementById(name).value = address.get(name) ?? atFirst(how);
   }
-  const others = Object.entries(usual).map(([name, value]) => [name, address.get(name) ?? value]);
+  const others = Object.entries(usual).map(([name, value]) => [name, Array.isArray(value) ? address.getAll(name) : address.get(name) ?? value]);
   return Object.fromEntries(others);
 }
 export function writeAddress(others, usual) {
@@ -67,7 +67,8 @@ export function writeAddress(others, usual) {
     if (value !== atFirst(how)) address.set(name, value);
   }
   for (const [name, value] of Object.entries(others)) {
-    if (value !== usual[name]) address.set(name, value);
+    if (Array.isArray(value)) value.forEach((each) => address.append(name, each));
+    else if (value !== usual[name]) address.set(name, value);
   }
   history.replaceState(null, "", address.size > 0 ? `#${address}` : location.pathname + location.search);
 }

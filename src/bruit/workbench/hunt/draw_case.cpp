@@ -114,7 +114,9 @@ class ShortDrawing {
   void use_cluster_of(const TestOptions& challenge) {
     test_.nodes = static_cast<std::uint32_t>(challenge.nodes.size());
     test_.clients = challenge.concurrency;
-    test_.latency = challenge.latency;
+    // Real messages take time even where a challenge adds no latency. In virtual time they would
+    // take none, so nothing could ever happen between a request and its acknowledgement.
+    if (challenge.latency > Duration::zero()) test_.latency = challenge.latency;
     test_.keys = challenge.key_count;
     test_.has_fixed_cluster = true;
   }

@@ -7,6 +7,7 @@
 
 #include "bruit/core/check.h"
 #include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/faults/cutting_partitions.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/has_fault.h"
 
@@ -197,7 +198,15 @@ void FaultGenerator::cut(const FaultPhase* phase) {
 void FaultGenerator::partition() {
   const PartitionShape shape = pick_from(random_, all_partition_shapes);
   const Duration at = random_.chance(0.5) ? Duration::zero() : draw_time();
-  put(at, StartPartition{shape, draw_grudge(shape, test_.nodes, random_)});
+  StartPartition start{shape, draw_grudge(shape, test_.nodes, random_)};
+  make_partition_cut(start, random_);
+  // One partition of a challenge can last for its whole load, which outlasts a limited retry.
+  if (allows_long_outage_ && test_.scenario.faults.empty() && random_.chance(long_outage_share)) {
+    test_.time_limit = plan_.challenge.value().time_limit;
+    test_.rate = long_outage_operations / seconds_of(test_.time_limit);
+    return put({}, std::move(start));
+  }
+  put(at, std::move(start));
   if (random_.chance(0.5)) put(at + draw_later_time(), StopPartition{});
 }
 

@@ -101,9 +101,13 @@ class Hunt {
     trials_.begin(HuntProgress::Phase::count);
     HuntCase test = found.test;
     test.time = HuntTime::virtual_time;
-    if (auto tally = Reruns(trials_, found.outcome.failures).repeat(test, 1); tally.outcome) {
-      found = {std::move(test), *std::move(tally.outcome), found.found_after};
+    auto tally = Reruns(trials_, found.outcome.failures).repeat(test, 1);
+    // The failure may need the time that real messages take, and not real threads.
+    if (!tally.outcome && test.latency == Duration::zero()) {
+      test.latency = std::chrono::milliseconds(5);
+      tally = Reruns(trials_, found.outcome.failures).repeat(test, 1);
     }
+    if (tally.outcome) found = {std::move(test), *std::move(tally.outcome), found.found_after};
   }
 
   // Returns false if too short a recovery may be all that is wrong. Otherwise `found` may become a

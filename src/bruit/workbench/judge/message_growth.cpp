@@ -69,11 +69,19 @@ void MessageGrowth::on_sent(const Packet& packet) {
   if (series.count++ % messages_per_sample == 0) series.samples.push_back(packet.sent_at);
 }
 
+MessageGrowth::TypeCount MessageGrowth::most_frequent() const {
+  TypeCount most;
+  for (const auto& [type, series] : by_type_) {
+    if (series.count > most.count) most = {type, series.count};
+  }
+  return most;
+}
+
 std::optional<Verdict::Finding> MessageGrowth::finding(const Engine& engine) const {
   const std::optional<EarlyEnd>& end = engine.early_end();
   if ((end && end->kind == EarlyEnd::Kind::failure) || by_type_.empty()) return std::nullopt;
-  const auto& [type, series] =
-      *std::ranges::max_element(by_type_, {}, [](const auto& entry) { return entry.second.count; });
+  const std::string type = most_frequent().type;
+  const Series& series = by_type_.at(type);
   const std::uint64_t operations = engine.progress(engine.now()).operations;
   if (series.count < std::max(runaway_messages_min, runaway_messages_per_operation * operations)) {
     return std::nullopt;

@@ -15,7 +15,14 @@ namespace bruit::workbench {
 
 class MessageGrowth final : public EventLog {
  public:
+  struct TypeCount {
+    std::string type;
+    std::uint64_t count = 0;
+  };
+
   void on_sent(const Packet& packet) override;
+  // The count is zero until a node has sent a message.
+  TypeCount most_frequent() const;
 
   // A finding if the test had far more messages of one type than its operations explain. If it was
   // stopped, that is a doubt of the kind `runaway` if their rate grew, and else `many-messages`. If

@@ -190,31 +190,37 @@ class Text {
     blame();
   }
 
-  // The step that took longest, and why.
+  // Where most of the time went. Many short hops or waits can add up to more than the longest one.
   void blame() {
     const Leg* longest_wait = &told_.way.front();
     const Leg* longest_travel = &told_.way.front();
-    Duration total{};
+    Duration queued{};
     for (const Leg& leg : told_.way) {
-      total += leg.waited.value_or(Duration{}) + leg.travelled;
+      queued += leg.waited.value_or(Duration{});
       if (leg.waited > longest_wait->waited) longest_wait = &leg;
       if (leg.travelled > longest_travel->travelled) longest_travel = &leg;
     }
-    const Duration lay = longest_wait->waited.value_or(Duration{});
-    if (lay >= longest_travel->travelled) {
+    const std::string total = milliseconds_text(queued + travelled());
+    const std::string hops = count_of(told_.way.size(), "hop");
+    const Duration wait = longest_wait->waited.value_or(Duration{});
+    if (travelled() > queued) {
+      const Message& step = record_.messages[longest_travel->message];
+      line("In flight: {} of {} in {}, the longest from {} to {} ({}).",
+           milliseconds_text(travelled()), total, hops, name(step.from), name(step.to),
+           milliseconds_text(longest_travel->travelled));
+    } else if (2 * wait < queued + travelled()) {
+      line("Queued: {} of {} before {}, and in flight for the other {}.", milliseconds_text(queued),
+           total, hops, milliseconds_text(travelled()));
+    }
+    // A wait for a retransmission is worth a line even if it is not the main cause.
+    if (travelled() <= queued || !longest_wait->lost_before.empty()) {
       const Message& step = record_.messages[longest_wait->message];
       line("Longest delay: {} of {}, queued on {} before being sent to {}{}.",
-           milliseconds_text(lay), milliseconds_text(total), name(step.from), name(step.to),
+           milliseconds_text(wait), total, name(step.from), name(step.to),
            longest_wait->lost_before.empty()
                ? std::string()
                : fmt::format(", after {} had been lost",
                              count_of(longest_wait->lost_before.size(), "message")));
-    } else {
-      const Message& step = record_.messages[longest_travel->message];
-      line("In flight: {} of {} in {}, the longest from {} to {} ({}).",
-           milliseconds_text(travelled()), milliseconds_text(total),
-           count_of(told_.way.size(), "hop"), name(step.from), name(step.to),
-           milliseconds_text(longest_travel->travelled));
     }
     text_ += '\n';
   }

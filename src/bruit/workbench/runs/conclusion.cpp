@@ -39,6 +39,7 @@ class Conclusion {
         recording_(recording),
         programs_(observed.programs),
         record_(observed.record) {
+    if (observed.endless_retries) observations_.push_back(*observed.endless_retries);
     if (!observed.second_run_differs) return;
     observations_.push_back({.kind = "not-repeated",
                              .severity = engine_.early_end() ? Severity::note : Severity::doubt,

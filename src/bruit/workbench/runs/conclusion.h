@@ -82,6 +82,7 @@ struct Observed {
   // How it differs. The test is then not valid, whatever its history shows.
   std::optional<std::string> second_run_differs{};
   TestRecord record{};  // without what the judge adds
+  std::optional<Verdict::Finding> endless_retries{};
 };
 
 // Completes `run`, whose results also get the entries of `extra`. It judges before it writes, so a

@@ -11,6 +11,7 @@
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/options/application.h"
 #include "bruit/workbench/runs/conclusion.h"
+#include "bruit/workbench/runs/endless_retries.h"
 #include "bruit/workbench/runs/repeat_check.h"
 #include "bruit/workbench/runs/sandboxed_run.h"
 #include "bruit/workbench/simulator/invariants/invariants.h"
@@ -86,6 +87,10 @@ TestRun run_test(const TestOptions& options, const Program& program,
   logs.add(&fates);
   ProgramObservers observers(options, store, logs);
   if (recording.trace) logs.add(&observers.timed_log);
+  StormGuard storms(engine, observers.growth, recording.on_storm);
+  if (recording.on_storm) logs.add(&storms);
+  EndlessRetries retries(engine);
+  logs.add(&retries);
   TraceHash hash;
   if (options.virtual_time) logs.add(&hash);
   std::optional<RepeatCheck> repeat;
@@ -94,6 +99,7 @@ TestRun run_test(const TestOptions& options, const Program& program,
   const auto run_nodes = options.virtual_time ? run_sandboxes : run_processes;
   run.timing = run_nodes(engine, conduct, program, store.folder() / "node-logs", on_progress, stop);
   Observed observed{.engine = engine, .conduct = conduct, .programs = &observers};
+  observed.endless_retries = retries.finding();
   EdnMap extra;
   extra.set("program", options.application ? options.application->file : program.command());
   if (!options.server.empty()) extra.set("server", options.server);

@@ -16,6 +16,7 @@
 #include "bruit/workbench/options/options.h"
 #include "bruit/workbench/record/verdict.h"
 #include "bruit/workbench/runs/real_time.h"
+#include "bruit/workbench/runs/storm_guard.h"
 #include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench {
@@ -42,6 +43,8 @@ struct Recording {
   std::string name{};
   // The command that started the run, for jepsen.log. May be empty.
   std::string command_line{};
+  // If set, a StormGuard watches the programs, and calls this.
+  StormGuard::OnStorm on_storm{};
 };
 
 // Runs node processes, in virtual time if the options say so, and writes everything below `store`.

@@ -86,6 +86,12 @@ void add_figures(const Engine& engine, const CheckerResults& checked, const Inva
         values->lost, [&](ElementId lost) { return !is_beyond_help(lost, invariants); }));
     result.stable = without_zero_point(values->stable_latencies);
   }
+  // Maelstrom's checker misses a loss unless the very last read lacks the value. The invariant
+  // counts values too, except in an open cluster.
+  if (!is_open_cluster(engine.options())) {
+    const auto missing = result.invariants.counts[static_cast<std::size_t>(Invariant::no_loss)];
+    result.lost = std::max(result.lost, static_cast<std::size_t>(missing));
+  }
   result.operations = checked.net.operation_count;
   result.broadcasts = count_broadcasts(engine.history());
   result.propagation = quantiles(engine.propagation().sorted(), simulation_points);

@@ -261,7 +261,7 @@ std::string describe_repeatability(const workbench::HuntFind& find) {
   } else if (find.outcome.is_repeatable()) {
     text += ". Its runs differ, so the nodes depend on something outside the test, such as a file";
   } else if (find.test.time == workbench::HuntTime::real_threads) {
-    text += ", because its threads run in parallel and no two runs are identical";
+    text += ", because it runs in real time, where no two runs are identical";
   } else if (find.outcome.record.seen.has_timers()) {
     text += ", because the nodes use timers and no two runs are identical";
   }

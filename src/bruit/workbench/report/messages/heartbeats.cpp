@@ -1,5 +1,6 @@
 #include "bruit/workbench/report/messages/heartbeats.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <numeric>
@@ -9,6 +10,8 @@
 #include <tuple>
 #include <vector>
 
+#include "bruit/workbench/report/messages/suspect_deliveries.h"
+
 namespace bruit::workbench::report {
 namespace {
 
@@ -16,6 +19,65 @@ void remove_message_ids(std::string& body) {
   for (const std::string_view field : {R"("msg_id":)", R"("in_reply_to":)"}) {
     const std::size_t at = body.find(field);
     if (at != std::string::npos) body.erase(at, body.find_first_of(",}", at) - at);
+  }
+}
+
+// Returns the text of a field such as msg_id, or an empty text.
+std::string_view id_in(std::string_view body, std::string_view field) {
+  const std::size_t at = body.find(field);
+  if (at == std::string_view::npos) return {};
+  body.remove_prefix(std::min(body.find_first_not_of(' ', at + field.size()), body.size()));
+  const std::string_view id = body.substr(0, body.find_first_of(",} "));
+  return id == "null" ? std::string_view() : id;
+}
+
+// Replies differ only in in_reply_to, however much their requests differ.
+void keep_replies_to_news(RunRecord& record) {
+  std::map<std::tuple<std::uint32_t, std::uint32_t, std::string_view>, std::size_t> requests;
+  for (std::size_t i = 0; i < record.messages.size(); ++i) {
+    Message& message = record.messages[i];
+    if (!message.between_nodes()) continue;
+    const std::string_view body = record.body_of(i);
+    if (const std::string_view id = id_in(body, R"("in_reply_to":)"); !id.empty()) {
+      const auto request = requests.find({message.to, message.from, id});
+      if (request != requests.end() && !record.messages[request->second].is_heartbeat) {
+        message.is_heartbeat = false;
+      }
+    } else if (const std::string_view own = id_in(body, R"("msg_id":)"); !own.empty()) {
+      requests[{message.from, message.to, own}] = i;
+    }
+  }
+}
+
+// An acknowledgement need not have in_reply_to. A type is one if each of its messages leaves just
+// after a message of another type has arrived from its receiver.
+void keep_unnumbered_replies_to_news(RunRecord& record) {
+  using Arrival = std::tuple<std::uint32_t, std::uint32_t, Duration>;  // from, to and when
+  std::multimap<Arrival, std::size_t> arrivals;
+  std::set<std::uint32_t> spontaneous_types;
+  std::vector<std::size_t> reactions_to_news;
+  for (std::size_t i = 0; i < record.messages.size(); ++i) {
+    const Message& message = record.messages[i];
+    if (!message.between_nodes()) continue;
+    const auto begin =
+        arrivals.lower_bound({message.to, message.from, message.sent - reaction_time});
+    const auto end = arrivals.upper_bound({message.to, message.from, message.sent});
+    const auto cause = std::find_if(begin, end, [&](const auto& arrival) {
+      return record.messages[arrival.second].type != message.type;
+    });
+    if (cause == end) {
+      spontaneous_types.insert(message.type);
+    } else {
+      if (!record.messages[cause->second].is_heartbeat) reactions_to_news.push_back(i);
+      arrivals.erase(cause);
+    }
+    if (message.fate != Message::Fate::received) continue;
+    arrivals.emplace(Arrival{message.from, message.to, message.ended}, i);
+  }
+  for (const std::size_t i : reactions_to_news) {
+    Message& message = record.messages[i];
+    const bool is_numbered = !id_in(record.body_of(i), R"("in_reply_to":)").empty();
+    if (!is_numbered && !spontaneous_types.contains(message.type)) message.is_heartbeat = false;
   }
 }
 
@@ -62,6 +124,8 @@ void mark_heartbeats(RunRecord& record) {
     series.last = i;
   }
   keep_irregular_messages(record, first_of_series);
+  keep_replies_to_news(record);
+  keep_unnumbered_replies_to_news(record);
 }
 
 }  // namespace bruit::workbench::report

@@ -1,5 +1,0 @@
-#include "counter_4.h"
-
-#include "bruit/maelstrom/run.h"
-
-int main() { return bruit::maelstrom::run<bruit::examples::Counter4>(); }

@@ -1,0 +1,75 @@
+#include "bruit/serve/own_faults.h"
+
+#include <algorithm>
+#include <chrono>
+#include <string_view>
+
+#include "bruit/core/duration.h"
+#include "bruit/serve/live_request.h"
+#include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/faults/scenario_text.h"
+
+namespace bruit::serve {
+namespace {
+
+// The playground cannot catch an exception, so it cannot ask the parser whether a line fits.
+bool names_any(std::string_view line, std::span<const std::string> names) {
+  while (!line.empty()) {
+    const std::string_view word = line.substr(0, line.find_first_of(" ,;"));
+    if (std::ranges::count(names, word) > 0) return true;
+    line.remove_prefix(std::min(word.size() + 1, line.size()));
+  }
+  return false;
+}
+
+workbench::Scenario parse_in_largest_scene(const std::string& text,
+                                           std::span<const std::string> nodes) {
+  const workbench::ScenarioBounds bounds{
+      .nodes = nodes, .clients = live_nodes_max, .time_limit = std::chrono::hours(24)};
+  const bool has_header = !text.empty() && (text.front() < '0' || text.front() > '9');
+  return has_header ? workbench::parse_scenario(text, bounds)
+                    : workbench::parse_scenario_body(text, bounds);
+}
+
+}  // namespace
+
+std::vector<std::string> add_own_faults(std::span<const std::string> schedules,
+                                        const workbench::TestOptions& test,
+                                        workbench::Scenario& scenario) {
+  const std::vector<std::string> nodes = workbench::numbered_nodes(live_nodes_max);
+  const auto absent = std::span(nodes).subspan(test.nodes.size());
+  const workbench::ScenarioBounds bounds{
+      .nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit};
+  std::vector<std::string> omitted;
+  for (const std::string& text : schedules) {
+    const workbench::Scenario own = parse_in_largest_scene(text, nodes);
+    std::string fitting;
+    for (const auto& [at, fault] : own.faults) {
+      const std::string line = core::format_duration(at) + ' ' + to_text(fault, nodes);
+      if (at < test.time_limit && !names_any(line, absent)) {
+        fitting += line + '\n';
+      } else {
+        omitted.push_back(line);
+      }
+    }
+    // A partition lists every node of its cluster, so the lines are read again for this one.
+    for (auto& timed : workbench::parse_scenario_body(fitting, bounds).faults) {
+      scenario.faults.push_back(std::move(timed));
+    }
+    if (!own.operations) continue;
+    if (!scenario.operations) scenario.operations.emplace();
+    for (const workbench::TimedOperation& operation : *own.operations) {
+      if (operation.at < test.time_limit && operation.client < test.concurrency) {
+        scenario.operations->push_back(operation);
+      } else {
+        omitted.push_back(core::format_duration(operation.at) + " client " +
+                          std::to_string(operation.client));
+      }
+    }
+  }
+  workbench::sort_by(scenario.faults, &workbench::TimedFault::at);
+  if (scenario.operations) workbench::sort_by(*scenario.operations, &workbench::TimedOperation::at);
+  return omitted;
+}
+
+}  // namespace bruit::serve
