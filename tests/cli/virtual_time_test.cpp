@@ -17,7 +17,7 @@ using testing::HasSubstr;
 
 TEST(VirtualTest, WithoutAProgramTestsAStrategyAtOnceAndStoresTheSameFiles) {
   // In real time, an hour of load would exceed the deadline of finish().
-  BruitCommand test("test", {"--strategy", "rounds", "--node-count", "5", "--time-limit", "1h", "--rate", "0.25",
+  BruitCommand test("test", {"--node-count", "5", "--time-limit", "1h", "--rate", "0.25",
                              "--strategy", "tree", "--seed", "7"});
   const Finished finished = test.finish();
   EXPECT_EQ(finished.code, 0) << finished.err;
@@ -33,7 +33,7 @@ TEST(VirtualTest, WithoutAProgramTestsAStrategyAtOnceAndStoresTheSameFiles) {
 }
 
 TEST(VirtualTest, ABrokenInvariantIsAnInvalidTest) {
-  BruitCommand test("test", {"--strategy", "rounds", "--node-count", "5", "--time-limit", "20", "--strategy", "flood",
+  BruitCommand test("test", {"--node-count", "5", "--time-limit", "20", "--strategy", "flood",
                              "--nemesis", "partition", "--rate", "50", "--seed", "2"});
   const Finished finished = test.finish();
   EXPECT_EQ(finished.code, 1) << finished.err;

@@ -8,11 +8,11 @@ from command_test import CommandCase
 from harness import BRUIT, Case, python
 from languages import NODES
 
-# The first request fails in the way that the argument names, as with a pool that has a dead connection.
+# The first requests fail in the ways that the arguments name, as with a pool that has a dead connection.
 POOL = """
 import socket, struct, sys
 server = socket.create_server(("", 80))
-for failure in [sys.argv[1]] + [""] * 9:
+for failure in sys.argv[1:] + [""] * 9:
     with server.accept()[0] as peer:
         peer.recv(999)
         if failure == "reset":
@@ -66,6 +66,14 @@ class SecondAttempts(ApplicationCase):
             with self.subTest(failure):
                 self.write({"api": f"exec {PYTHON} pool.py {failure}"}, load="true", check=f"{PYTHON} ask.py")
                 self.assertEqual(len(self.run_application(status=status).results["application"]["checks"]), 2)
+
+    def test_an_error_of_a_server_excuses_only_the_attempt_that_has_met_it(self):
+        (self.directory / "pool.py").write_text(POOL)
+        (self.directory / "ask.py").write_text(ASK)
+        for failures, status in ("500 500", 0), ("500 404", 2):
+            with self.subTest(failures):
+                self.write({"api": f"exec {PYTHON} pool.py {failures}"}, load="true", check=f"{PYTHON} ask.py")
+                self.run_application(status=status)
 
 
 class WrongData(Case):

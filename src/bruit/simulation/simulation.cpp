@@ -15,6 +15,7 @@
 #include "bruit/simulation/require.h"
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/check/model_remark.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/hunt/hunt.h"
 #include "bruit/workbench/nodes/library_host.h"
@@ -91,7 +92,11 @@ void check(const Simulation& simulation) {
   }
   for (const std::string& kind : simulation.fails_on) {
     require(std::ranges::count(workbench::breach_names(), kind) > 0,
-            fmt::format("fails_on: {} is not a kind of warning, such as empty-read", kind));
+            fmt::format("fails_on: {} is not a kind of warning, such as duplicate", kind));
+  }
+  if (workbench::has_transactions(simulation.workload)) {
+    const std::string remark = workbench::remark_on_models(simulation.consistency_models);
+    require(remark.empty(), "consistency_models: " + remark);
   }
 }
 

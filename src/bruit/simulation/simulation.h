@@ -148,7 +148,7 @@ struct Simulation {
   maelstrom::NodeOptions node{};                           // seed and log are set here
   // As --fail-on, --allow-failures and --require-proof of `bruit test` (docs/workbench/results.md).
   // hunt() chooses them for each of its tests, and sets them in the SmallCase that it returns.
-  std::vector<std::string> fails_on{};  // kinds of warnings that fail a run, such as "empty-read"
+  std::vector<std::string> fails_on{};  // kinds of warnings that fail a run, such as "duplicate"
   bool allows_failures = false;         // one successful operation is enough
   bool requires_proof = false;          // a run that only lacks evidence is undecided
 

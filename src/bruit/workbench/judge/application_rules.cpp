@@ -198,17 +198,21 @@ class ApplicationJudge : ApplicationFindings {
     has_quoted_load_ = true;
   }
 
-  // Each further failed test is a failure of its own, so that a known one cannot hide it. The quote
-  // of `finding` covers them.
   void identify(Verdict::Finding& finding, const CommandRun& run) {
     finding.message = run.message;
     finding.command = run.command;
     finding.origin = run.origin;
+    add_further_tests(finding, run);
+  }
+
+  // Each further failed test is a failure of its own, so that a known one cannot hide it. The quote
+  // of `finding` covers them.
+  void add_further_tests(const Verdict::Finding& finding, const CommandRun& run) {
     for (const auto& [message, origin] : run.further_failures) {
       further_tests_.push_back({.kind = finding.kind,
                                 .severity = finding.severity,
                                 .message = message,
-                                .command = run.command,
+                                .command = finding.command,
                                 .origin = origin});
     }
   }
@@ -296,6 +300,7 @@ class ApplicationJudge : ApplicationFindings {
                            sentence, kind, describe_end_of(Step::check, checks.front()))});
       finding.message = failures.front();
       finding.origin = checks.front().origin;
+      add_further_tests(finding, checks.front());
     } else if (control && (control->has_passed || control->met_server_error)) {
       add(kind, Severity::note, {fmt::format("{}. It had failed: {}", sentence, message)}).message =
           message;
@@ -303,7 +308,7 @@ class ApplicationJudge : ApplicationFindings {
       add(kind, Severity::doubt,
           {fmt::format("The check passed only because an earlier attempt had changed something {}.",
                        cause_at(checks.front().ended)),
-           fmt::format("{}. In a control, a first attempt at that time {}", sentence,
+           fmt::format("{}. In a control, a check that began only then {}", sentence,
                        describe_end_of(Step::check, *control)),
            "Let the check only read, so that it neither clears nor repairs what it compares. To "
            "count its first attempt, add --fail-on check-repeated."})

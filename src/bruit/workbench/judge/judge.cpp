@@ -448,7 +448,8 @@ class Judge {
   void judge_final_reads() {
     if (!evidence_.checked.workload.set_full) return;
     const History& history = evidence_.history;
-    const std::vector<IncompleteRead> reads = find_incomplete_final_reads(history);
+    std::vector<IncompleteRead> reads = find_incomplete_final_reads(history);
+    std::erase_if(reads, [this](const auto& each) { return is_excused_loss(each.element); });
     if (reads.empty() || verdict_.find(finding_kinds::lost_value) != nullptr) return;
     const auto& [element, acknowledged, read] = reads.front();
     add_lost_value(history.elements.text(element),

@@ -39,7 +39,7 @@ struct Policy {
   bool fails(Conduct conduct) const;
 };
 
-// Without `is_complete`, because a simulation has its invariants instead.
+// Without `is_complete`, because the built-in strategies have their invariants instead.
 Policy policy_of(const TestOptions& options);
 
 struct ApplicationEvidence;

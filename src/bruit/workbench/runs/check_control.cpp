@@ -25,8 +25,8 @@ std::optional<CommandRun> run_check_control(TestOptions options, const Applicati
                                             const std::atomic<bool>* stop) {
   auto delayed = std::make_shared<Application>(*options.application);
   delayed->flags.check_at = record.checks.back().began.time_since_epoch();
-  delayed->check_waits.resize(1);  // Only the first attempt counts.
-  delayed->check_attempts = 1;
+  delayed->check_attempts = record.checks.size() - 1;
+  delayed->check_waits.resize(delayed->check_attempts);
   options.application = std::move(delayed);
   options.log_stderr = false;
   const std::filesystem::path logs = folder / "node-logs";
@@ -37,8 +37,13 @@ std::optional<CommandRun> run_check_control(TestOptions options, const Applicati
   if (!timing.virtual_time || !timing.virtual_time->application) return std::nullopt;
   const std::vector<CommandRun>& checks = timing.virtual_time->application->checks;
   if (checks.empty()) return std::nullopt;
-  if (checks.front().has_passed) remove_tree(folder);
-  return checks.front();
+  // The first attempt may only replace a dead connection, and the second one see the loss and clear
+  // it. So an error of a server excuses only the attempt that has met it.
+  const CommandRun& decisive = *std::find_if(checks.begin(), checks.end() - 1, [](const auto& run) {
+    return run.has_passed || !run.met_server_error;
+  });
+  if (decisive.has_passed || decisive.met_server_error) remove_tree(folder);
+  return decisive;
 }
 
 }  // namespace bruit::workbench

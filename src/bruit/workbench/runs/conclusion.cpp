@@ -66,7 +66,7 @@ class Conclusion {
     if (simulated != nullptr) find_dead(checked.workload.set_full, simulated->checker);
     const std::vector<Finding> conduct = find_conduct(checked);
     Policy policy = policy_of(options);
-    policy.is_complete = options.complete && programs_ != nullptr;
+    policy.is_complete = options.complete && (simulated == nullptr || !simulated->runs_strategy);
     if (policy.is_complete) complete_check(engine_, conduct, checked.workload);
     const std::optional<VirtualTimeReport>& virtual_time = run.timing.virtual_time;
     observe(virtual_time);

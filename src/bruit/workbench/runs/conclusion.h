@@ -52,6 +52,7 @@ struct Simulated {
   const Invariants& checker;
   InvariantReport invariants;
   std::uint64_t trace_hash = 0;
+  bool runs_strategy = true;  // as in SimulationOptions
 };
 
 // What is observed only in tests of programs.

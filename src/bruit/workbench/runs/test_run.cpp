@@ -167,7 +167,8 @@ TestRun run_simulated_test(const SimulationOptions& simulation, const std::files
   const Simulated simulated{
       .checker = invariants,
       .invariants = invariants.finish(host->statistics(), engine.history().elements, engine.now()),
-      .trace_hash = hash.value()};
+      .trace_hash = hash.value(),
+      .runs_strategy = simulation.runs_strategy};
   EdnMap extra;
   if (!simulation.host) {
     extra.set("strategy", std::string(core::to_string(simulation.strategy.kind)));

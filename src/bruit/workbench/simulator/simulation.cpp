@@ -52,16 +52,18 @@ bool is_beyond_help(ElementId element, const Invariants& invariants) {
 }
 
 // `conduct` is null unless the policy fails a warning.
-Verdict verdict_of(const Engine& engine, const CheckerResults& checked,
-                   const Invariants& invariants, const ConductLog* conduct) {
+Verdict verdict_of(const Engine& engine, CheckerResults& checked, const Invariants& invariants,
+                   const ConductLog* conduct, bool is_complete) {
   const std::vector<Finding> warnings =
       conduct == nullptr ? std::vector<Finding>() : findings_of(engine, *conduct);
+  if (is_complete) complete_check(engine, warnings, checked.workload);
   Evidence evidence = evidence_of(engine, checked);
   evidence.conduct = warnings;
   if (checked.stats.validity() != Validity::valid) evidence.outages = scheduled_outages(engine);
   evidence.is_repeatable = true;
   evidence.is_unavoidable_loss = [&](ElementId lost) { return is_beyond_help(lost, invariants); };
   Policy policy = policy_of(engine.options());
+  policy.is_complete = is_complete;
   policy.excuses_unavoidable_losses = policy.excuses_bad_luck = true;
   return judge(evidence, policy);
 }
@@ -154,7 +156,8 @@ SimulationResult simulate(const SimulationOptions& options, EventLog* log) {
   logs.add(&invariants);
   logs.add(log);
   std::optional<ConductLog> conduct;
-  if (options.test.strict || !options.test.fails_on.empty()) {
+  const bool is_complete = !options.runs_strategy && !options.only_invariants;
+  if (is_complete || options.test.strict || !options.test.fails_on.empty()) {
     logs.add(&conduct.emplace(options.test));
   }
   const auto host = make_watched_host(options, engine, invariants);
@@ -176,7 +179,7 @@ SimulationResult simulate(const SimulationOptions& options, EventLog* log) {
     checked = check_run(engine);
     add_figures(engine, checked, invariants, result);
   }
-  result.verdict = verdict_of(engine, checked, invariants, conduct ? &*conduct : nullptr);
+  result.verdict = verdict_of(engine, checked, invariants, conduct ? &*conduct : nullptr, is_complete);
   result.validity = result.verdict.validity();
   if (options.only_invariants) result.validity = merge(result.validity, Validity::unknown);
   result.why = first_reason_of(result.verdict);

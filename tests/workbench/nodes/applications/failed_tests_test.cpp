@@ -162,6 +162,34 @@ TEST(FailedTests, EachHasTheSameOriginAfterAnotherOne) {
   }
 }
 
+TEST(FailedTests, DifferInTheGroupsAndTheEntriesThatOnlySomeRunnersPrint) {
+  const char* const outputs[] = {
+      "▶ {0}\n  ✖ is kept (1ms)\n✖ {0} (2ms)\n✖ failing tests:\n✖ is kept (1ms)\n  Error: lost",
+      "# Subtest: {0}\n    # Subtest: is kept\n    not ok 1 - is kept\n      error: 'lost'",
+      "✖ a (1ms)\n  AssertionError [ERR_ASSERTION]: The expression evaluated to a falsy value:\n"
+      "    assert.ok({0})",
+      "--- FAIL: TestA\n    a_test.go:1: begins\n    a_test.go:2: no {0}\n    a_test.go:3: ends",
+      "test {0} ... Error: 1\nFAILED\nfailures:\n    {0}\ntest result: FAILED. 0 passed",
+      "ERROR test_a.py::test_a[x - {0}] - OSError",
+      "\x1b[31mFAILED\x1b[0m test_a.py::\x1b[1mtest_{0}\x1b[0m - assert 2 == 1\n1 failed"};
+  for (const char* const text : outputs) {
+    const CommandOutput known = output_of(fmt::format(fmt::runtime(text), "orders"));
+    EXPECT_TRUE(known.further_failures().empty()) << text;
+    EXPECT_NE(known.origin(), output_of(fmt::format(fmt::runtime(text), "logins")).origin())
+        << text;
+  }
+}
+
+TEST(FailedTests, TheLastReportedOneStandsForAllFurtherOnes) {
+  std::string text;
+  for (std::size_t test = 0; test < FailedTests::reported_max; ++test) {
+    text += fmt::format("--- FAIL: Test{}\n", test);
+  }
+  const std::vector more = output_of(text + "--- FAIL: TestNew").further_failures();
+  ASSERT_EQ(more.size(), FailedTests::reported_max - 1);
+  EXPECT_NE(more.back().origin, output_of(text).further_failures().back().origin);
+}
+
 TEST(FailedTests, AScriptHasTheCodeOfItsLastTracebackWithoutThatOfLibraries) {
   const CommandOutput output = output_of(R"(1) placing orders
 Traceback (most recent call last):

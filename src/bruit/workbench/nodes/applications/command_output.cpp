@@ -26,10 +26,22 @@ bool is_decoration(std::string_view line) {
   return line.find_first_not_of(" -=_~^?*") == std::string_view::npos;
 }
 
+// A runner colours its output also in a pipe if its configuration or FORCE_COLOR says so.
+std::string without_colours(std::string_view line) {
+  std::string plain;
+  for (std::size_t at = 0; (at = line.find("\x1b[")) < line.size();) {
+    const std::size_t end = std::min(line.find_first_not_of("0123456789;", at + 2), line.size() - 1);
+    plain += line.substr(0, line[end] == 'm' ? at : end + 1);
+    line.remove_prefix(end + 1);
+  }
+  return plain.append(line);
+}
+
 }  // namespace
 
 // The exception that ends a traceback of Python may have any name.
-void CommandOutput::add_line(std::string_view line) {
+void CommandOutput::add_line(std::string_view written) {
+  const std::string line = without_colours(written);
   const bool is_exception = is_in_traceback_ && !line.starts_with(' ');
   is_in_traceback_ = is_in_traceback_ ? !is_exception : line.starts_with("Traceback (most recent");
   const std::string_view text = trim(line);

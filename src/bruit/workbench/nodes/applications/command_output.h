@@ -22,7 +22,7 @@ class CommandOutput {
   static constexpr std::size_t short_lines_max = 8;
 
   // Of a step, whose first error is the one that matters.
-  void add_line(std::string_view line);
+  void add_line(std::string_view written);
   // Of a service, which survives most of its errors. Only its last words can name the fatal one.
   void add_service_line(std::string_view line, core::Time now);
   // As message(), for a service that has ended now. It is empty if its last words are too old.

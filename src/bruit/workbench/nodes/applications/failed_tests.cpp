@@ -1,5 +1,8 @@
 #include "bruit/workbench/nodes/applications/failed_tests.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <initializer_list>
 #include <utility>
@@ -59,6 +62,7 @@ std::optional<std::string_view> name_in_line_of_build(std::string_view text) {
 
 bool FailedTests::add_line(std::string_view line, bool is_error) {
   const std::string_view text = trim(line);
+  indentation_ = line.find_first_not_of(' ');
   const bool names_test = begin_test(text);
   if (!names_test && text.find("_test.go:") < text.find(' ') && !text.starts_with('/')) {
     add_log_of_go(text);
@@ -84,31 +88,15 @@ FailedTests::Test& FailedTests::begin(std::string_view name, std::string_view he
 }
 
 bool FailedTests::begin_test(std::string_view text) {
-  if (begin_test_of_go(text) || begin_test_of_pytest(text) || begin_numbered_test(text))
+  if (begin_test_of_go(text) || begin_test_of_pytest(text) || begin_test_of_rust(text) ||
+      begin_nested_test(text) || begin_numbered_test(text)) {
     return true;
+  }
   const auto of_unittest = rest_after(text, {"FAIL: ", "ERROR: "});
   if (of_unittest && previous_.starts_with("=====")) {
     begin(*of_unittest, text, Awaited::error);
-  } else if (const auto of_tap = rest_after(text, {"not ok"});
-             of_tap && !has_part(text, "# TODO")) {
-    begin(without_leading_number(*of_tap), text, Awaited::error);
-  } else if (const auto group = rest_after(text, {"\u25b6 "})) {
-    if (groups_.size() < tracked_tests_max) groups_.emplace_back(*group);
-    return false;
-  } else if (const auto of_node = rest_after(text, {"\u2716 "});
-             of_node && of_node != "failing tests:") {
-    const std::string_view name = without_duration(*of_node);
-    begin(name, without_duration(text), Awaited::error, /*may_continue=*/true).is_group =
-        std::ranges::count(groups_, name) > 0;
   } else if (const auto of_jest = rest_after(text, {"\u25cf "}); of_jest && of_jest != "Console") {
     begin(*of_jest, *of_jest, Awaited::next_line, /*may_continue=*/true);
-  } else if (const auto of_rust = rest_after(text, {"---- "}); of_rust && text.ends_with(" ----")) {
-    const std::string_view name = of_rust->substr(0, of_rust->find(" stdout"));
-    begin(name, name, Awaited::error);
-  } else if (const auto thread = rest_after(text, {"thread '"});
-             thread && has_part(text, " panicked at ") && text.ends_with(':')) {
-    const std::string_view name = thread->substr(0, thread->find('\''));
-    begin(name, name, Awaited::error, /*may_continue=*/true).awaited = Awaited::next_line;
   } else if (const auto name = name_in_line_of_build(text)) {
     begin(*name, *name, Awaited::next_line);
   } else if (tests_.empty() && text.starts_with("FAIL") && !is_total_of_failures(text)) {
@@ -116,6 +104,57 @@ bool FailedTests::begin_test(std::string_view text) {
   } else {
     return false;
   }
+  return true;
+}
+
+// With --nocapture, only the list at the end names a test that has failed without a panic.
+bool FailedTests::begin_test_of_rust(std::string_view text) {
+  is_in_rust_list_ = (is_in_rust_list_ || previous_ == "failures:") && indentation_ == 4;
+  const auto thread = rest_after(text, {"thread '"});
+  if (is_in_rust_list_) {
+    begin(text, text, Awaited::nothing, /*may_continue=*/true).awaited = Awaited::nothing;
+  } else if (const auto rest = rest_after(text, {"---- "}); rest && text.ends_with(" ----")) {
+    const std::string_view name = rest->substr(0, rest->find(" stdout"));
+    begin(name, name, Awaited::error);
+  } else if (thread && has_part(text, " panicked at ") && text.ends_with(':')) {
+    const std::string_view name = thread->substr(0, thread->find('\''));
+    begin(name, name, Awaited::error, /*may_continue=*/true).awaited = Awaited::next_line;
+  } else {
+    return false;
+  }
+  return true;
+}
+
+// Tests of TAP and of node:test may have the same name in different groups. The summary of node:test
+// omits the groups, but keeps the order, and newer releases print the errors only there.
+bool FailedTests::begin_nested_test(std::string_view text) {
+  if (const auto group = rest_after(text, {"\u25b6 ", "# Subtest: "})) {
+    groups_.erase(groups_.lower_bound(indentation_), groups_.end());
+    groups_[indentation_] = excerpt(*group);
+  }
+  if (text == "\u2716 failing tests:") is_in_node_summary_ = true;
+  const auto of_tap = rest_after(text, {"not ok"});
+  const auto of_node = rest_after(text, {"\u2716 "});
+  if (of_tap ? has_part(text, "# TODO") : !of_node || of_node == "failing tests:") return false;
+  const std::string_view headline = of_tap ? text : without_duration(text);
+  if (of_node && is_in_node_summary_ && indentation_ == 0) {
+    const auto listed = std::ranges::find_if(tests_, [&](const Test& test) {
+      return !test.is_summarised && test.headline == excerpt(headline);
+    });
+    if (listed != tests_.end()) {
+      listed->is_summarised = true;
+      listed->source = {};
+      current_ = static_cast<std::size_t>(listed - tests_.begin());
+      return true;
+    }
+  }
+  const std::string_view own = of_tap ? without_leading_number(*of_tap) : without_duration(*of_node);
+  std::string name;
+  for (const auto& [indentation, group] : groups_) {
+    if (indentation < indentation_) name += group + " > ";
+  }
+  const bool is_group = groups_.contains(indentation_) && groups_[indentation_] == excerpt(own);
+  begin(name.append(own), headline, Awaited::error).is_group = of_node && is_group;
   return true;
 }
 
@@ -138,6 +177,9 @@ void FailedTests::add_log_of_go(std::string_view text) {
   }
   if (!current_) return;
   Test& test = tests_[*current_];
+  if (!test.last_log.empty() && test.log_shapes.size() < reported_max) {
+    test.log_shapes.insert(shape_of_message(test.last_log));
+  }
   (test.reason.empty() ? test.reason : test.last_log) = excerpt(text);
   test.awaited = Awaited::nothing;
 }
@@ -149,13 +191,16 @@ bool FailedTests::begin_test_of_pytest(std::string_view text) {
   }
   const std::size_t first = text.find_first_not_of("_ ");
   if (is_in_pytest_report_ && text.starts_with('_') && text.ends_with('_') && first < text.size()) {
-    const std::string_view name = trim(text.substr(text.find(' ') + 1));
+    std::string_view name = trim(text.substr(text.find(' ') + 1));
+    name = rest_after(name, {"ERROR at setup of ", "ERROR at teardown of "}).value_or(name);
     begin(name.substr(0, name.rfind(' ')), {}, Awaited::pytest_error);
     return false;  // The quote begins with the assertion.
   }
-  const auto summary = rest_after(text, {"FAILED "});
+  const auto summary = rest_after(text, {"FAILED ", "ERROR "});
   if (!summary || summary->find("::") > summary->find(' ') || !has_part(text, "::")) return false;
-  const std::string_view id = summary->substr(0, summary->find(" - "));
+  const bool has_parameters = summary->find('[') < summary->find(' ');
+  const std::string_view id =
+      summary->substr(0, summary->find(" - ", has_parameters ? summary->find(']') : 0));
   std::string name(id.substr(id.find("::") + 2));
   for (std::size_t at = 0; (at = name.find("::")) < name.find('[');) name.replace(at, 2, ".");
   Test& test = begin(name, {}, Awaited::nothing, /*may_continue=*/true);
@@ -223,12 +268,17 @@ std::vector<CommandFailure> FailedTests::failures() const {
   for (const Test& test : tests_) {
     const bool is_covered = test.is_group && test.reason.empty();
     if (!test.has_failed || is_covered || (has_names && !is_named(test))) continue;
-    if (failures.size() == reported_max) break;
+    std::set<std::string> shapes = test.log_shapes;
+    shapes.insert(shape_of_message(test.last_log));
+    std::string source = test.source.text() + fmt::to_string(fmt::join(shapes, "\n"));
+    if (failures.size() == reported_max) {
+      failures.back().origin.source +=
+          fmt::format("\n{}\n{}\n{}", test.name, shape_of_message(test.reason), source);
+      continue;
+    }
     const bool has_both = !test.headline.empty() && !test.reason.empty();
-    failures.push_back(
-        {.message = test.headline + (has_both ? " - " : "") + test.reason,
-         .origin = {.test = test.name,
-                    .source = test.source.text() + shape_of_message(test.last_log)}});
+    failures.push_back({.message = test.headline + (has_both ? " - " : "") + test.reason,
+                        .origin = {.test = test.name, .source = std::move(source)}});
   }
   return failures;
 }

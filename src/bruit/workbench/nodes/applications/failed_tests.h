@@ -7,7 +7,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,7 +26,8 @@ class FailedTests {
   // `is_error`: the line names an exception or an error. Returns whether it names a failed test.
   bool add_line(std::string_view line, bool is_error);
 
-  // In the order of the output. Their texts are fit to be shown.
+  // In the order of the output. Their texts are fit to be shown. The origin of the last one also
+  // has all tests beyond `reported_max`, so that ignoring it hides none of those.
   std::vector<CommandFailure> failures() const;
 
  private:
@@ -41,15 +44,20 @@ class FailedTests {
     std::string headline{};  // empty for pytest, whose reason stands alone
     std::string reason{};
     FailingSource source{};
-    std::string last_log{};  // of Go, which prints a failure like any other line of its log
+    // Go prints a failure like any other entry of a test's log, and the test goes on.
+    std::string last_log{};
+    std::set<std::string> log_shapes{};  // of the entries between `reason` and `last_log`
     Awaited awaited = Awaited::error;
     bool has_failed = true;
+    bool is_summarised = false;  // by node:test, which names a failed test twice
     bool is_group = false;  // It has failed, at least in part, because a test within it has.
   };
 
   bool begin_test(std::string_view text);
   bool begin_test_of_go(std::string_view text);
   bool begin_test_of_pytest(std::string_view text);
+  bool begin_test_of_rust(std::string_view text);
+  bool begin_nested_test(std::string_view text);
   bool begin_numbered_test(std::string_view text);
   // Makes the test the current one. One of the same name continues if `may_continue`.
   Test& begin(std::string_view name, std::string_view headline, Awaited awaited,
@@ -61,7 +69,10 @@ class FailedTests {
   std::optional<std::size_t> current_;  // in `tests_`
   std::string previous_;                // the previous line, without its indentation
   std::string running_;                 // the test that `go test -v` has last announced
-  std::vector<std::string> groups_;     // that node:test has announced
+  std::size_t indentation_ = 0;         // of the present line
+  std::map<std::size_t, std::string> groups_;  // open ones of TAP and node:test, by indentation
+  bool is_in_node_summary_ = false;
+  bool is_in_rust_list_ = false;
   bool is_in_pytest_report_ = false;
   bool is_in_numbered_list_ = false;
 };

@@ -38,6 +38,8 @@ void FailingSource::add_line(std::string_view line) {
   } else if (const std::size_t bar = text.find(" | ");
              text.starts_with("> ") && text.find_first_not_of("> 0123456789") == bar + 1) {
     take(text.substr(bar + 2));
+  } else if (previous_.ends_with("evaluated to a falsy value:")) {
+    take(text);
   } else if (text == "^" && !previous_.empty() && text_.empty()) {
     take(previous_);
   }

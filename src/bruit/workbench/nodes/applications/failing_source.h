@@ -1,9 +1,9 @@
 // FailingSource: the lines of the user's own code that an error report quotes, without their
 // numbers.
 //
-// It knows the tracebacks of Python and of pytest, the excerpts of Jest and of Bats, and the line
-// that Node.js prints above an uncaught error. The lines of libraries do not count, because one bug
-// takes many paths through them.
+// It knows the tracebacks of Python and of pytest, the excerpts of Jest and of Bats, and the lines
+// that Node.js prints above an uncaught error and below a failed assert(). The lines of libraries do
+// not count, because one bug takes many paths through them.
 #pragma once
 
 #include <string>

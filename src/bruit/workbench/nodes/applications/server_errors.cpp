@@ -13,7 +13,9 @@ void ServerErrors::on_packet(const sandbox::WirePacket& packet) {
   const auto connection = connections_.find(packet.connection);
   if (connection == connections_.end()) return;
   State& state = connection->second;
-  if (packet.kind == Kind::close || packet.kind == Kind::reset) {
+  if (packet.kind == Kind::close && !packet.is_from_server) {
+    state = State::idle;  // The client has said goodbye, or still reads the reply.
+  } else if (packet.kind == Kind::close || packet.kind == Kind::reset) {
     // A server that has replied and ignores the rest of the request resets the connection too.
     has_any_ = has_any_ || (packet.is_from_server && state == State::awaits_reply);
     connections_.erase(connection);

@@ -21,7 +21,7 @@ class ServerErrors {
  private:
   enum class State : std::uint8_t { connecting, idle, awaits_reply };
 
-  std::map<std::uint64_t, State> connections_;  // that neither side has closed
+  std::map<std::uint64_t, State> connections_;  // that the server has not closed
   bool has_any_ = false;
 };
 
