@@ -23,7 +23,8 @@ TEST(IdleFlags, AreRefusedWithWhatTheyNeed) {
       {{"sim", "--seed", "1", "--strategy", "flood", "--journal"}, "expected --strategy rounds"},
       {{"sim", "--seed", "1", "--sync", "9ms"}, "expected --journal"},
       {{"sim", "--seed", "1", "--seeds", "0..9"}, "--seed"},
-      {{"test", "--strategy", "rounds", "--skip-waiting"}, "it applies only to programs. Add --bin"},
+      {{"test", "--strategy", "rounds", "--skip-waiting"},
+       "it applies only to programs. Add --bin"},
       {{"node", "--strategy", "flood", "--journal", "x"}, "expected --strategy rounds"},
       {{"explore", "--retry-first", "9ms"}, "expected --strategy reliable-flood or tree"},
       {{"explore", "--list", "--json", "x"}, "--list"},
@@ -88,9 +89,9 @@ TEST(IdleFlags, AreNoneThatAScheduleWasMadeWith) {
 }
 
 TEST(IdleFlags, OfMaelstromAreNoted) {
-  const Finished finished =
-      BruitCommand("test", {"--strategy", "rounds", "--time-limit", "1", "--topology", "line", "--key-count", "5"})
-          .finish();
+  const Finished finished = BruitCommand("test", {"--strategy", "rounds", "--time-limit", "1",
+                                                  "--topology", "line", "--key-count", "5"})
+                                .finish();
   EXPECT_EQ(finished.code, 0) << finished.err;
   EXPECT_THAT(finished.err,
               HasSubstr("note: --topology: without effect: it applies only to programs"));

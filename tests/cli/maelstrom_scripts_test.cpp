@@ -20,7 +20,8 @@ using testing::Not;
 using testing::StartsWith;
 
 TEST(MaelstromScripts, FindTheResultMapAndTheClosingLineOnStdoutAndInTheLog) {
-  BruitCommand command("test", {"--strategy", "rounds", "--time-limit", "5", "--no-report", "--password", "secret"});
+  BruitCommand command(
+      "test", {"--strategy", "rounds", "--time-limit", "5", "--no-report", "--password", "secret"});
   const Finished finished = command.finish();
   const std::string log = command.file("jepsen.log");
   for (const std::string& text : {finished.out, log}) {
@@ -45,7 +46,8 @@ TEST(MaelstromScripts, NeverFindGoodNewsOfAnInvalidRun) {
 }
 
 TEST(MaelstromScripts, GetPureJsonWhenTheyAskForIt) {
-  BruitCommand command("test", {"--strategy", "rounds", "--time-limit", "5", "--no-report", "--json", "-"});
+  BruitCommand command("test",
+                       {"--strategy", "rounds", "--time-limit", "5", "--no-report", "--json", "-"});
   EXPECT_EQ(boost::json::parse(command.finish().out).at("valid"), true);
 }
 
@@ -71,8 +73,8 @@ TEST(StoreSize, IsAnnouncedBeforeALargeRun) {
 }
 
 TEST(StoreSize, EstimateIsCloseToTheWrittenHistory) {
-  BruitCommand command("test",
-                       {"--strategy", "rounds", "--rate", "100", "--time-limit", "15", "--no-report", "--no-trace"});
+  BruitCommand command("test", {"--strategy", "rounds", "--rate", "100", "--time-limit", "15",
+                                "--no-report", "--no-trace"});
   ASSERT_EQ(command.finish().code, 0);
   workbench::TestOptions options;
   options.rate = 100;

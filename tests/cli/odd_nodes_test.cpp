@@ -93,19 +93,23 @@ TEST(OddAnswer, ToAnAnswerOfAServiceIsTheLastWord) {
 // --- Maelstrom's flags ---
 
 TEST(OriginalsFlags, ForSshAreTakenWithANote) {
-  const Finished finished =
-      BruitCommand("test", {"--strategy", "rounds", "--time-limit", "1", "--no-ssh", "--username", "root"}).finish();
+  const Finished finished = BruitCommand("test", {"--strategy", "rounds", "--time-limit", "1",
+                                                  "--no-ssh", "--username", "root"})
+                                .finish();
   EXPECT_EQ(finished.code, 0);
   EXPECT_THAT(finished.err, HasSubstr("note: --no-ssh, --username: ignored"));
 }
 
 TEST(OriginalsFlags, NameTheNodes) {
-  BruitCommand command("test", {"--strategy", "rounds", "--time-limit", "1", "--nodes", "red,green"});
+  BruitCommand command("test",
+                       {"--strategy", "rounds", "--time-limit", "1", "--nodes", "red,green"});
   EXPECT_EQ(command.finish().code, 0);
-  const Finished twice = BruitCommand("test", {"--strategy", "rounds", "-n", "red", "-n", "red"}).finish();
+  const Finished twice =
+      BruitCommand("test", {"--strategy", "rounds", "-n", "red", "-n", "red"}).finish();
   EXPECT_EQ(twice.code, 254);
   EXPECT_THAT(twice.err, HasSubstr("\"red\" is given twice"));
-  EXPECT_EQ(BruitCommand("test", {"--strategy", "rounds", "-n", ".."}).finish().code, 254) << "a folder of its files";
+  EXPECT_EQ(BruitCommand("test", {"--strategy", "rounds", "-n", ".."}).finish().code, 254)
+      << "a folder of its files";
   const Finished client = BruitCommand("test", {"--strategy", "rounds", "-n", "c3"}).finish();
   EXPECT_EQ(client.code, 254);
   EXPECT_THAT(client.err, HasSubstr("\"c3\" is not a valid node name"));
@@ -116,7 +120,7 @@ TEST(Stderr, ThatCannotBeWrittenEndsNothing) {
   const TemporaryFolder store;
   for (const std::string closed : {" 2>&-", " 2> /dev/full"}) {
     for (const std::string flags : {"", " --json -", " --latency 100 --max-latency 10ms"}) {
-      const std::string command = program("bruit") + 
+      const std::string command = program("bruit") +
                                   " test --strategy rounds --time-limit 5 --seed 1 --store " +
                                   store.path().string() + flags + closed + " > /dev/null";
       EXPECT_EQ(WEXITSTATUS(std::system(command.c_str())), 0) << flags << closed;
@@ -140,14 +144,16 @@ TEST(Streams, ThatAreClosedAreMissedWhereTheyAreNeeded) {
 }
 
 TEST(OriginalsFlags, ARateOfZeroIsNoLoad) {
-  const Finished finished = BruitCommand("test", {"--strategy", "rounds", "--time-limit", "1", "--rate", "0"}).finish();
+  const Finished finished =
+      BruitCommand("test", {"--strategy", "rounds", "--time-limit", "1", "--rate", "0"}).finish();
   EXPECT_EQ(finished.code, 2);  // nothing was read of anything
   EXPECT_THAT(finished.out, HasSubstr("values                          0"));
 }
 
 TEST(OriginalsFlags, SoManyTestsAsAreWantedEachWithTheNextSeed) {
-  const Finished finished =
-      BruitCommand("test", {"--strategy", "rounds", "--time-limit", "1", "--seed", "7", "--test-count", "3"}).finish();
+  const Finished finished = BruitCommand("test", {"--strategy", "rounds", "--time-limit", "1",
+                                                  "--seed", "7", "--test-count", "3"})
+                                .finish();
   EXPECT_EQ(finished.code, 0);
   for (const char* said : {"test 1 of 3", "seed 7;", "test 3 of 3", "seed 9;"}) {
     EXPECT_THAT(finished.err, HasSubstr(said));

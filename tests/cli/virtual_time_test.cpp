@@ -41,8 +41,9 @@ TEST(VirtualTest, ABrokenInvariantIsAnInvalidTest) {
 }
 
 TEST(VirtualTest, DoesNotCallAValueLostBeforeItsBudgetIsOver) {
-  BruitCommand test("test", {"--strategy", "rounds", "--node-count", "5", "--time-limit", "20", "--latency", "100",
-                             "--max-latency", "60s", "--median-latency", "60s"});
+  BruitCommand test("test",
+                    {"--strategy", "rounds", "--node-count", "5", "--time-limit", "20", "--latency",
+                     "100", "--max-latency", "60s", "--median-latency", "60s"});
   EXPECT_EQ(test.finish().code, 0) << test.file("results.edn");
   BruitCommand hunt("hunt", {"--strategy", "rounds", "--max-latency", "30s", "--median-latency",
                              "30s", "--tests", "60"});
@@ -61,12 +62,14 @@ TEST(VirtualTest, HasTheDisksThatAreBrokenOrRefuses) {
   const std::string schedule = (folder.path() / "schedule").string();
   for (const char* fault : {"1s wipe n1", "1s disk n1 full"}) {
     std::ofstream(schedule) << "scenario 1\n" << fault << "\n";
-    const Finished without = BruitCommand("test", {"--strategy", "rounds", "--schedule", schedule}).finish();
+    const Finished without =
+        BruitCommand("test", {"--strategy", "rounds", "--schedule", schedule}).finish();
     EXPECT_EQ(without.code, 254) << fault;
     EXPECT_THAT(without.err,
                 HasSubstr("--schedule: disk and wipe faults need nodes with journals"));
-    const Finished with =
-        BruitCommand("test", {"--strategy", "rounds", "--time-limit", "5", "--schedule", schedule, "--journal"}).finish();
+    const Finished with = BruitCommand("test", {"--strategy", "rounds", "--time-limit", "5",
+                                                "--schedule", schedule, "--journal"})
+                              .finish();
     EXPECT_EQ(with.code, 0) << with.err;
   }
   EXPECT_EQ(BruitCommand("test", {"--strategy", "rounds", "--faults", "disk"}).finish().code, 254);
@@ -77,8 +80,8 @@ TEST(VirtualTest, SaysThatItTookTheDisksOfWhoeverWasAsked) {
   const auto schedule = folder.path() / "full.txt";
   std::ofstream(schedule) << "scenario 1\n0s disk n0 full\n0s disk n1 full\n";
   const Finished finished =
-      BruitCommand("test", {"--strategy", "rounds", "--node-count", "2", "--time-limit", "5", "--rate", "20", "--journal",
-                            "--schedule", schedule.string()})
+      BruitCommand("test", {"--strategy", "rounds", "--node-count", "2", "--time-limit", "5",
+                            "--rate", "20", "--journal", "--schedule", schedule.string()})
           .finish();
   EXPECT_THAT(finished.err,
               HasSubstr("every node that was sent `broadcast`, or corrupted its disk"));
@@ -119,7 +122,10 @@ TEST(Values, ThatAreEmptyAreRefused) {
     EXPECT_THAT(finished.err, HasSubstr(": is empty; give it a value, or omit it"))
         << testing::PrintToString(words);
   }
-  EXPECT_EQ(BruitCommand("test", {"--strategy", "rounds", "--time-limit", "1", "--name", ""}).finish().code, 0);
+  EXPECT_EQ(BruitCommand("test", {"--strategy", "rounds", "--time-limit", "1", "--name", ""})
+                .finish()
+                .code,
+            0);
 }
 
 TEST(Commands, AlsoSayWhichFlagWasMeant) {

@@ -145,26 +145,25 @@ TEST(Simulation, ThatHasTooLittleInItSaysSo) {
   EXPECT_GT(runs.undecided, 0U);
 }
 
-TEST(Simulation, FailsStrictlyForWhatIsOtherwiseAWarning) {
+TEST(Simulation, FailsForWrongDataThatMaelstromAccepts) {
   Simulation forgetful{.program = application<OwnRegisters>(),
                        .workload = Workload::lin_kv,
                        .nodes = 1,
                        .rate = 50,
                        .kills = true,
                        .fault_interval = 2s};
-  EXPECT_TRUE(forgetful.run(Seeds{0, 9}).passed());
-  forgetful.strict = true;
   const Runs runs = forgetful.run(Seeds{0, 9});
   ASSERT_FALSE(runs.passed());
   EXPECT_THAT(runs.failed.front().what, HasSubstr("returned no value"));
-  const Explored found = forgetful.hunt({.kill = true});
-  EXPECT_FALSE(found.passed());
 
-  forgetful.strict = false;
   const std::optional<SmallCase> small = forgetful.hunt({.kill = true}).smallest;
-  ASSERT_TRUE(small) << "a search fails an empty read by itself";
+  ASSERT_TRUE(small);
   EXPECT_THAT(small->what, HasSubstr("returned no value"));
   EXPECT_EQ(small->simulation.run(small->seed).what, small->what);
+
+  forgetful.workload = Workload::txn_list_append;
+  forgetful.consistency_models = "linearizable";
+  EXPECT_THROW(forgetful.run(0), std::invalid_argument) << "that model forbids nothing";
 }
 
 TEST(Simulation, NodesHaveADiskThatOutlivesThem) {

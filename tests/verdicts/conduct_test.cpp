@@ -52,6 +52,7 @@ TEST(Conduct, IsNamedAndFailsWithStrict) {
                                          "--time-limit",  "2",
                                          "--rate",        "20",
                                          "--seed",        "3"};
+      arguments.emplace_back("--no-complete");
       if (strict) arguments.emplace_back("--strict");
       command = std::make_unique<BruitCommand>("test", in_virtual_time(arguments));
     }

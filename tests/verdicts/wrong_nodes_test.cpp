@@ -63,19 +63,17 @@ const Case cases[] = {
     {"lost-append", "txn-list-append", "1", "", "acknowledged, but never read"},
     {"unavailable", "txn-rw-register", "1",
      "--consistency-models read-uncommitted --availability total", ":availability"},
-    // What Maelstrom does not see: warnings, and failures with --strict.
-    {"huge-commits", "kafka", "1", "", "that no client had committed; the first: ", 0},
-    {"huge-commits", "kafka", "1", "--strict", "that no client had committed; the first: "},
+    // What Maelstrom does not see: wrong data, and warnings that fail a test with --strict.
+    {"huge-commits", "kafka", "1", "--no-complete", "that no client had committed; the first: ", 0},
+    {"huge-commits", "kafka", "1", "", "that no client had committed; the first: "},
     // With one key, every listing after the first commit shows the fault, whatever the timing.
     {"forgotten-commits", "kafka", "1", "--strict --key-count 1 --max-writes-per-key 1000",
      "n0 forgot "},
     {"rewound-poll", "kafka", "1", "--strict", "below the requested offset; the first: "},
-    {"short-answer", "txn-rw-register", "1", "--strict",
-     "with different operations than requested"},
-    {"invented-value", "txn-rw-register", "1", "", "that no client had written; the first: 1000000",
-     0},
-    {"invented-value", "txn-rw-register", "1", "--strict",
-     "that no client had written; the first: "},
+    {"short-answer", "txn-rw-register", "1", "", "with different operations than requested"},
+    {"invented-value", "txn-rw-register", "1", "--no-complete",
+     "that no client had written; the first: 1000000", 0},
+    {"invented-value", "txn-rw-register", "1", "", "that no client had written; the first: "},
     // Nothing is wrong with these: they have habits of programs that people have published.
     {"../odd_nodes/published.py", "broadcast", "2", "-- uuids", "not a 64-bit integer", 0},
     {"../odd_nodes/published.py", "lin-kv", "2", "-- proxy", "with another node's name as src", 0},

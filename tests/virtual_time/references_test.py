@@ -72,7 +72,8 @@ class References(InitCase):
         self.put(".env", "FROM_FILE=made-up\n")
         self.convert("api: python3 show.py\n", "Procfile")
         (self.directory / ".env").unlink()
-        self.assertRegex(self.bruit("test", status=254).said, r"line \d+: .*neither .env nor the environment has FROM_F")
+        self.assertRegex(self.bruit("test", status=254).said,
+                         r"line \d+: .*neither .env nor the environment has FROM_FILE")
         self.run_services(variables={"FROM_FILE": "of CI"})
         self.assertEqual(json.loads(self.said_by("api")[0]), hashes("of CI", "", ""))
         self.write(environment={"URL": {"expand": "db://${NO_HOST}"}})

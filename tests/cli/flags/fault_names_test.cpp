@@ -96,8 +96,8 @@ TEST(FaultNames, ATestThatEndsBeforeItsFaultSaysSo) {
   const auto notes_with = [](const std::string& interval) {
     const TemporaryFolder store;
     return run_bruit({"test", "--time-limit", "2", "--seed", "1", "--faults", "oneway,pause",
-                      "--nemesis-interval", interval, "--no-report", "--strategy", "rounds", "--store",
-                      store.path().string()})
+                      "--nemesis-interval", interval, "--no-report", "--strategy", "rounds",
+                      "--store", store.path().string()})
         .err;
   };
   EXPECT_THAT(notes_with("1000"), HasSubstr("note: this test has no fault pause or oneway"));

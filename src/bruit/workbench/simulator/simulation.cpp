@@ -179,7 +179,8 @@ SimulationResult simulate(const SimulationOptions& options, EventLog* log) {
     checked = check_run(engine);
     add_figures(engine, checked, invariants, result);
   }
-  result.verdict = verdict_of(engine, checked, invariants, conduct ? &*conduct : nullptr, is_complete);
+  result.verdict =
+      verdict_of(engine, checked, invariants, conduct ? &*conduct : nullptr, is_complete);
   result.validity = result.verdict.validity();
   if (options.only_invariants) result.validity = merge(result.validity, Validity::unknown);
   result.why = first_reason_of(result.verdict);

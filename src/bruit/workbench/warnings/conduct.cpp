@@ -64,7 +64,9 @@ class ReadCheck {
   }
 
   void on_kill(std::uint32_t node) { shown_[node] = {}; }
-  void on_addition(ElementId element) { elements_[element].broadcast = elements_[element].attempts > 0; }
+  void on_addition(ElementId element) {
+    elements_[element].broadcast = elements_[element].attempts > 0;
+  }
 
   // `begun` and `ended` are positions in the history.
   void on_read(std::size_t begun, std::size_t ended, const ElementList& list) {

@@ -1,10 +1,10 @@
 #include "bruit/workbench/check/set/set_full.h"
 
 #include <algorithm>
-#include <map>
-#include <span>
 #include <cmath>
 #include <limits>
+#include <map>
+#include <span>
 #include <stdexcept>
 #include <unordered_map>
 
@@ -307,7 +307,8 @@ std::vector<IncompleteRead> find_incomplete_final_reads(const History& history) 
     const auto earlier = std::span(additions).first(required[op.process.id]);
     const auto missing =
         std::ranges::find_if(earlier, [&](const auto& each) { return !is_listed[each.element]; });
-    if (missing != earlier.end()) found.push_back({missing->element, missing->acknowledged, position});
+    if (missing != earlier.end())
+      found.push_back({missing->element, missing->acknowledged, position});
   }
   return found;
 }

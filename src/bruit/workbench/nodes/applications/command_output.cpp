@@ -30,7 +30,8 @@ bool is_decoration(std::string_view line) {
 std::string without_colours(std::string_view line) {
   std::string plain;
   for (std::size_t at = 0; (at = line.find("\x1b[")) < line.size();) {
-    const std::size_t end = std::min(line.find_first_not_of("0123456789;", at + 2), line.size() - 1);
+    const std::size_t end =
+        std::min(line.find_first_not_of("0123456789;", at + 2), line.size() - 1);
     plain += line.substr(0, line[end] == 'm' ? at : end + 1);
     line.remove_prefix(end + 1);
   }

@@ -125,8 +125,8 @@ bool FailedTests::begin_test_of_rust(std::string_view text) {
   return true;
 }
 
-// Tests of TAP and of node:test may have the same name in different groups. The summary of node:test
-// omits the groups, but keeps the order, and newer releases print the errors only there.
+// Tests of TAP and of node:test may have the same name in different groups. The summary of
+// node:test omits the groups, but keeps the order, and newer releases print the errors only there.
 bool FailedTests::begin_nested_test(std::string_view text) {
   if (const auto group = rest_after(text, {"\u25b6 ", "# Subtest: "})) {
     groups_.erase(groups_.lower_bound(indentation_), groups_.end());
@@ -148,7 +148,8 @@ bool FailedTests::begin_nested_test(std::string_view text) {
       return true;
     }
   }
-  const std::string_view own = of_tap ? without_leading_number(*of_tap) : without_duration(*of_node);
+  const std::string_view own =
+      of_tap ? without_leading_number(*of_tap) : without_duration(*of_node);
   std::string name;
   for (const auto& [indentation, group] : groups_) {
     if (indentation < indentation_) name += group + " > ";

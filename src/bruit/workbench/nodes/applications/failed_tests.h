@@ -50,7 +50,7 @@ class FailedTests {
     Awaited awaited = Awaited::error;
     bool has_failed = true;
     bool is_summarised = false;  // by node:test, which names a failed test twice
-    bool is_group = false;  // It has failed, at least in part, because a test within it has.
+    bool is_group = false;       // It has failed, at least in part, because a test within it has.
   };
 
   bool begin_test(std::string_view text);
@@ -66,10 +66,10 @@ class FailedTests {
   static void add_detail(Test& test, std::string_view text, bool is_error);
 
   std::vector<Test> tests_;
-  std::optional<std::size_t> current_;  // in `tests_`
-  std::string previous_;                // the previous line, without its indentation
-  std::string running_;                 // the test that `go test -v` has last announced
-  std::size_t indentation_ = 0;         // of the present line
+  std::optional<std::size_t> current_;         // in `tests_`
+  std::string previous_;                       // the previous line, without its indentation
+  std::string running_;                        // the test that `go test -v` has last announced
+  std::size_t indentation_ = 0;                // of the present line
   std::map<std::size_t, std::string> groups_;  // open ones of TAP and node:test, by indentation
   bool is_in_node_summary_ = false;
   bool is_in_rust_list_ = false;

@@ -2,8 +2,8 @@
 // numbers.
 //
 // It knows the tracebacks of Python and of pytest, the excerpts of Jest and of Bats, and the lines
-// that Node.js prints above an uncaught error and below a failed assert(). The lines of libraries do
-// not count, because one bug takes many paths through them.
+// that Node.js prints above an uncaught error and below a failed assert(). The lines of libraries
+// do not count, because one bug takes many paths through them.
 #pragma once
 
 #include <string>
