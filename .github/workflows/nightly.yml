@@ -69,7 +69,7 @@ jobs:
     container:
       image: debian:12
       # Docker's default profile enforces address randomisation, with which a finding may not repeat.
-      options: --security-opt seccomp=unconfined
+      options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     strategy:
       fail-fast: false
       matrix:
@@ -101,7 +101,7 @@ jobs:
     container:
       image: debian:12
       # PostgreSQL changes its user, which bruit can follow only with this capability.
-      options: --security-opt seccomp=unconfined --cap-add SYS_PTRACE
+      options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined --cap-add SYS_PTRACE
     strategy:
       fail-fast: false
       matrix:
@@ -137,7 +137,7 @@ jobs:
     runs-on: ubuntu-24.04-arm
     container:
       image: debian:12
-      options: --security-opt seccomp=unconfined --cap-add SYS_PTRACE
+      options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined --cap-add SYS_PTRACE
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4

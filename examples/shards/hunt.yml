@@ -8,7 +8,7 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: OWNER/bruit
-      # Without these options, runs may not repeat, and services have no private files.
+      # Without these options, runs may not repeat, and bruit refuses applications and servers.
       options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     steps:
       - uses: actions/checkout@v4

@@ -116,7 +116,6 @@ print(inbox.recv(9).decode(), inbox.recv(9).decode(), flush=True)""")
         self.assertEqual((run.obstacles, notes_of(run)), ([], ""))
 
     def test_run_has_the_directories_of_the_machine_without_their_files(self):
-        self.need_private_files()
         self.write({"s": "find /run -mindepth 1 -regex '/run/bruit\\(-output\\)?' -prune -o -print; sleep 1d"},
                    version=2)
         self.run_application()

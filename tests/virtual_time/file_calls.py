@@ -81,7 +81,7 @@ CHANGES = {
     "symlink": 'call($file, $own); open(my $link, ">", $own)',
     "symlinkat": 'call($file, $here, $own); open(my $link, ">", $own)',
 }
-# These fail, and so do not end the test.
+# These fail, or need privileges.
 FAILING = {
     "openat2 in its own root": '$file =~ m{(.*)(/.*)}; call(opened("$1", 0), "$2", pack("QQQ", 01001, 0, 0x10), 24)',
     "open_by_handle_at": 'my ($handle, $mount) = (pack("Lx132", 128), pack("Q", 0)); '

@@ -77,7 +77,6 @@ class ImageCase(ProjectCase):
     def setUp(self):
         super().setUp()
         self.cache = self.home / ".cache/bruit/images"
-        self.need_private_files()
 
     def run_program(self, *arguments, variables=None, **options):
         """No test may reach an engine of the machine."""

@@ -314,7 +314,6 @@ class Projects(InitCase):
 
     def setUp(self):
         super().setUp()
-        self.need_private_files()
 
     def test_a_slow_database_with_a_migration_and_a_seeding_job(self):
         small = self.node("small_app.py")

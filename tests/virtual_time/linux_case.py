@@ -7,6 +7,6 @@ class LinuxCase(ProjectCase):
         """Returns what the load has printed. It does so in two runs, and without a note."""
         self.write(services, version=2, load=load, **keys)
         run = self.last_run = self.run_application("--check-repeat", "--no-report")
-        self.assertEqual([reason for reason in run.obstacles if "namespaces" not in reason], [])
+        self.assertEqual(run.obstacles, [])
         self.assertEqual([note for note in notes_of(run).splitlines() if note.startswith("test ")], [])
         return self.said_by("test")

@@ -25,7 +25,6 @@ class PreparedFiles(ProjectCase):
         self.assertFalse((self.directory / "store/latest/prepared").exists())
 
     def test_it_may_change_private_files_and_talk_to_its_own_server(self):
-        self.need_private_files()
         for name in "data/old", "data/edited", "data/replaced/old", "data/kept":
             self.put(name, "old\n")
         talk = self.script("import socket\nwith socket.create_server(('', 80)) as server:\n"

@@ -1,7 +1,6 @@
 """The private files of services, as the user of the tests and, under root, also as an ordinary user."""
 import os
 import re
-import shutil
 import socket
 import sqlite3
 import subprocess
@@ -18,13 +17,6 @@ STAY = "; sleep 1d"
 
 
 class PrivateCase(ProjectCase):
-    def setUp(self):
-        super().setUp()
-        self.need_private_files()
-
-    def write(self, services=None, **keys):
-        super().write(services, **{"version": 2, **keys})
-
     def write_notebook(self, path, synchronous, **keys):
         notebook = self.node("notebook.py")
         self.write({"notes": {"command": f"{notebook} serve '{path}' {synchronous}", "restart": True}},
@@ -61,18 +53,6 @@ class Isolation(PrivateCase):
         self.write({"s": f"touch empty; cp empty copy && echo copied{STAY}"})
         self.run_application()
         self.assertEqual(self.said_by("s"), ["copied"])
-
-    def test_the_steps_and_a_file_without_a_version_have_the_real_files(self):
-        self.write({"s": f"touch of-service{STAY}"}, check="touch of-step")
-        self.run_application()
-        self.assertEqual([path.name for path in self.directory.glob("of-*")], ["of-step"])
-        for keys in {"version": 1}, {"files": "shared"}:
-            self.write({"s": f"touch of-service{STAY}"}, **keys)
-            self.assertFalse(self.run_application().results["application"]["private-files"])
-            (self.directory / "of-service").unlink()
-        self.write({"s": f"touch of-service{STAY}"}, version=1, files="private")
-        self.run_application()
-        self.assertFalse((self.directory / "of-service").exists())
 
     def test_tmp_lists_only_own_entries_and_hides_the_sockets_of_the_machine(self):
         path = f"/tmp/{self.top.name}.socket"
@@ -124,15 +104,16 @@ print(len(names), len(set(names)), [name for name in names if not name.startswit
                 self.assertEqual(self.real_files(), before)
 
     def test_a_kill_of_bruit_leaves_no_mount(self):
-        self.write({"s": f"touch own{STAY}"}, check="touch began; while true; do sleep 1; done", check_timeout="24h")
+        self.write({"s": f"touch own{STAY}"}, check="touch out/began; while true; do sleep 1; done", check_timeout="24h",
+                   shared=["out"])
         self.run_program("--version")
         mounts = Path("/proc/self/mountinfo").read_text()
         with subprocess.Popen([self.program, "test", "--app", "bruit.toml"], cwd=self.directory, user=self.user,
                               stderr=subprocess.DEVNULL) as bruit:
-            while not (self.directory / "began").exists() and bruit.poll() is None:
+            while not (self.directory / "out/began").exists() and bruit.poll() is None:
                 time.sleep(0.05)
             bruit.kill()
-        self.assertTrue((self.directory / "began").exists())
+        self.assertTrue((self.directory / "out/began").exists())
         self.assertEqual(Path("/proc/self/mountinfo").read_text(), mounts)
         self.assertFalse((self.directory / "own").exists())
 
@@ -233,7 +214,8 @@ class Sharing(PrivateCase):
         services = {"s": f"mkdir -p out; echo 1 > out/log{STAY}"}
         for check in "cat out/log", "cat out/*":
             self.write(services, check=check)
-            self.assertIn('a step cannot see what s wrote to out/log. If they must share that, add shared = ["out"]',
+            self.assertIn('a step cannot see what s wrote to out/log. If they must share that, give both '
+                          'volumes = ["files:out"]',
                           "".join(findings_of(self.run_application(status=1), "violation").values()))
         self.write(services, check="cat out/log", shared=["out"])
         self.run_application()
@@ -242,17 +224,7 @@ class Sharing(PrivateCase):
     def test_a_check_that_passes_because_it_sees_no_log_gets_a_note(self):
         self.write({"s": f"echo ERROR > log{STAY}"}, check="! grep ERROR log")
         self.assertRegex(notes_of(self.run_application()),
-                         "a step cannot see what s wrote to log. .*`shared`.*do not share the whole project")
-
-    def test_a_file_of_setup_for_which_a_service_waits(self):
-        services = {"s": f"until [ -e late/conf ]; do sleep 0.5; done; echo seen{STAY}"}
-        setup = "sleep 1; mkdir -p late; echo 1 > late/conf; sleep 2"
-        self.write(services, setup=setup)
-        self.assertIn("s may not see what a step wrote to late/conf", notes_of(self.run_application()))
-        shutil.rmtree(self.directory / "late")
-        self.write(services, setup=setup, shared=["late"])
-        self.assertNotIn("private files", notes_of(self.run_application()))
-        self.assertEqual(self.said_by("s"), ["seen"])
+                         "a step cannot see what s wrote to log. .*move it into a directory of its own.*`volumes`")
 
     def test_two_services_with_one_file_get_a_note_and_replicas_do_not(self):
         command = f"echo 1 >> app.db; cat app.db{STAY}"
@@ -260,17 +232,6 @@ class Sharing(PrivateCase):
         self.assertIn("worker cannot see what api wrote to app.db", notes_of(self.run_application()))
         self.write({"api": {"command": command, "replicas": 2}})
         self.assertEqual(notes_of(self.run_application()), "")
-
-    def test_without_namespaces_the_files_are_shared_and_a_search_says_so_once(self):
-        self.write_notebook("notes.db", "off")
-        (self.directory / "notes.db").unlink()
-        run = self.hunt("--kinds", "power-cut", "--tests", 6, "--jobs", 1, status=2, **self.without_namespaces())
-        self.assertEqual(run.said.count("The services have no private files, because the system refuses namespaces"), 1,
-                         run.said)
-        self.assertRegex(run.said, r"A test used \S*/notes.db")
-        self.write_notebook("notes.db", "off", files="shared")
-        self.assertNotIn("no private files",
-                         self.bruit("test", "--app", "bruit.toml", **self.without_namespaces()).said)
 
 
 class OrdinaryIsolation(Isolation):

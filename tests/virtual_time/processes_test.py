@@ -22,7 +22,6 @@ class Pipes(LinuxCase):
         self.assertEqual(self.run_load(f"cd $BRUIT_DIR; {command}"), on_linux)
 
     def test_the_private_files_of_a_service_can_have_one_across_a_power_cut(self):
-        self.need_private_files()
         self.write({"s": "mkfifo kept; sync; cat kept & sleep 1; echo hello > kept; cat kept"},
                    version=2, load="sleep 5")
         run = self.run_application(*self.faults("2s power-cut s", "3s restart s"))

@@ -4,7 +4,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from application_case import PYTHON, ApplicationCase, findings_of
+from application_case import PYTHON, ApplicationCase
 from harness import BRUIT, NODES, SYS_UNSHARE, Run, refusing, with_one_job
 
 NOBODY = 65534
@@ -45,12 +45,6 @@ class ProjectCase(ApplicationCase):
 
     def without_namespaces(self):
         return {"preexec_fn": refusing(SYS_UNSHARE)}
-
-    def need_private_files(self):
-        self.write(version=2)
-        run = self.run_application()
-        if not run.results["application"]["private-files"]:
-            self.skipTest(findings_of(run, "note")["private-files"])
 
     def put(self, name, text=""):
         path = self.directory / name

@@ -1,8 +1,7 @@
-"""Only the user's own steps change real files, whether the machine allows namespaces or not."""
+"""No command of a test changes a real file, and without namespaces none starts."""
 import contextlib
 import fcntl
 import functools
-import itertools
 import os
 import shutil
 import sqlite3
@@ -17,18 +16,27 @@ from project_case import NOBODY, ProjectCase
 
 GET_FLAGS = 0x80086601
 ROWS = {**CHANGES, **FAILING}
-# Each sets $file and $directory for the victims in $real. With namespaces, no hard link can lead into $BRUIT_DIR.
+# Each sets $file and $directory for the victims in $real. No hard link can lead into $BRUIT_DIR.
 ROUTES = {
     "direct": "file=$real/file directory=$real/directory",
     "linked directory": "ln -s $real $own; file=$own/file directory=$own/directory",
     "symbolic link": "file=$own directory=$own.d; ln -s $real/file $file; ln -s $real/directory $directory",
     "hard link": "file=$own directory=$real/directory; ln $real/file $file || file=$real/twin",
 }
+IDLE = {"s": "sleep 1d"}
+# Each kind of command, with the keys of a file that runs it. A server has no such file.
 SUBJECTS = {
     "service": lambda command: {"services": {"s": f"{command}; sleep 1d"}, "load": "sleep 30"},
     "job": lambda command: {"services": {"s": {"command": command, "once": True}}},
-    "prepare": lambda command: {"services": {"s": {"prepare": command, "command": "cat tried; sleep 1d"}}},
+    "health check": lambda command: {"services": {"s": {"command": "sleep 1d", "healthcheck": command}}},
+    "prepare": lambda command: {"services": {"s": {"prepare": command, "command": "sleep 1d"}}},
+    "setup": lambda command: {"services": IDLE, "setup": command},
+    "load": lambda command: {"services": IDLE, "load": command},
+    "check": lambda command: {"services": IDLE, "load": "true", "check": command},
     "command": lambda command: {"load": command},
+    "setup of a command": lambda command: {"load": "true", "setup": command},
+    "check of a command": lambda command: {"load": "true", "check": command},
+    "server": None,
 }
 
 
@@ -54,11 +62,21 @@ def state_of(path):
 
 class RealCase(ProjectCase):
     def write_file(self, **keys):
-        self.put("bruit.toml", "".join(f"{key} = {toml(value)}\n"
-                                       for key, value in {"version": 2, "check": "true", **keys}.items()))
+        self.put("bruit.toml", "".join(f"{key} = {toml(value)}\n" for key, value in {"check": "true", **keys}.items()))
 
-    def run_unprotected(self, *flags, status=0):
-        return self.bruit("test", "--seed", 1, "--no-report", *flags, status=status, **self.without_namespaces())
+    def server_flags(self, command, nodes=1):
+        return ["-w", "echo", "--node-count", nodes, "--time-limit", 30, "--rate", 1, "--server", f"{command}; sleep 1d",
+                "--bin", "/bin/sh", "--", "-c", f"exec {self.node('probes.py')} echo"]
+
+    def flags_for(self, subject, command, **keys):
+        if subject == "server":
+            (self.directory / "bruit.toml").unlink(missing_ok=True)
+            return self.server_flags(command)
+        self.write_file(**SUBJECTS[subject](command), **keys)
+        return []
+
+    def run_test(self, *flags, **options):
+        return self.bruit("test", "--seed", 1, "--no-report", *flags, **options)
 
 
 class Table(unittest.TestCase):
@@ -84,7 +102,7 @@ class Calls(RealCase):
         (real / "directory").mkdir()
         with contextlib.suppress(OSError):
             os.setxattr(real / "file", "user.note", b"old")
-        if route == "hard link" and self.has_namespaces:
+        if route == "hard link":
             os.link(real / "file", real / "twin")
         for path in real.parent, real, *real.iterdir():
             os.utime(path, (1, 1))
@@ -107,48 +125,45 @@ class Calls(RealCase):
                        env={"PATH": "/usr/bin:/bin", "BRUIT_DIR": self.home})
         return bool(self.changed(states))
 
-    def test_with_namespaces_each_call_changes_only_a_copy(self):
-        self.need_private_files()
-        self.has_namespaces = True
-        for subject in SUBJECTS:
-            attempts = {(row, route): self.attempt(row, route) for row in self.rows for route in ROUTES}
-            self.put("all.sh", "\n".join([*(command for command, _ in attempts.values()), "echo all | tee tried"]))
-            self.write_file(**SUBJECTS[subject]("sh all.sh"))
-            self.bruit("test", "--seed", 1, "--no-report")
-            self.assertIn("all", self.output("test" if subject == "command" else "s"))
-            self.assertEqual([each for each, (_, states) in attempts.items() if self.changed(states)], [], subject)
-
-    def test_without_namespaces_the_test_ends_before_each_call(self):
-        self.has_namespaces = False
-        harmful = {(row, route) for row in self.rows for route in ROUTES if self.is_harmful(row, route)}
+    def test_each_call_is_harmful_without_bruit(self):
         # The others depend on the kernel, the file system or the user.
-        self.assertEqual([row for row in self.rows if row in CHANGES and (row, "direct") not in harmful and not any(
-            part in row for part in ("attr", "ioctl", "chown", "fchmodat2", "madvise", "io_submit"))], [])
-        # Each attempt needs a test of its own. The subjects take turns, so that each meets every row and every route.
-        for (index, row), (turn, route) in itertools.product(enumerate(self.rows), enumerate(ROUTES)):
-            subject = list(SUBJECTS)[(index + turn) % len(SUBJECTS)]
-            with self.subTest(subject=subject, row=row, route=route):
-                command, states = self.attempt(row, route)
-                self.write_file(**SUBJECTS[subject](command))
-                run = self.run_unprotected(status=(0, 255 if subject == "prepare" else 2))
-                self.assertEqual(self.changed(states), [])
-                if row in CHANGES and (route == "direct" or (row, route) in harmful):
-                    self.assertIn("would have changed the real file", run.said)
+        doubtful = "attr", "ioctl", "chown", "fchmodat2", "madvise", "io_submit"
+        self.assertEqual([row for row in self.rows if row in CHANGES and not any(part in row for part in doubtful)
+                          and not self.is_harmful(row, "direct")], [])
+
+    def test_each_call_of_each_command_changes_only_a_copy(self):
+        attempts = {(row, route): self.attempt(row, route) for row in self.rows for route in ROUTES}
+        self.put("all.sh", "\n".join([*(command for command, _ in attempts.values()), "echo all >> $BRUIT_DIR/tried"]))
+        for subject in SUBJECTS:
+            with self.subTest(subject):
+                self.run_test(*self.flags_for(subject, "sh all.sh"))
+                self.assertTrue(list(self.directory.glob("store/latest/node-folders/*/tried")))
+                self.assertEqual([each for each, (_, states) in attempts.items() if self.changed(states)], [])
 
 
 class OrdinaryCalls(Calls):
     user = NOBODY
 
 
-class Fallback(RealCase):
-    def test_a_prepare_does_not_delete_the_real_data_and_the_note_comes_first(self):
-        data = self.put("data/dev.db", "orders")
-        self.write_file(services={"db": {"prepare": "rm -rf data; mkdir data", "command": "sleep 1d"}})
-        for command in "test", "hunt":
-            said = self.bruit(command, status=255, **self.without_namespaces()).said
-            self.assertRegex(said, r'(?s)note: private files are unavailable.*`prepare` of db would have changed the '
-                                   r'real file data/dev.db.*shared = \["data"\].*can then change or delete')
-        self.assertEqual(data.read_text(), "orders")
+class Refusal(RealCase):
+    def test_without_namespaces_no_command_starts(self):
+        notes = self.put("notes", "mine")
+        for subject in SUBJECTS:
+            for command in "test", "hunt":
+                with self.subTest(subject=subject, command=command):
+                    flags = self.flags_for(subject, "rm notes")
+                    ended = self.run_program(command, *flags, **self.without_namespaces())
+                    self.assertEqual((ended.returncode, notes.read_text()), (254, "mine"), ended.stderr)
+                    self.assertRegex(" ".join(ended.stderr.split()),
+                                     "private files are unavailable.*seccomp=unconfined.*apparmor=unconfined.*Ubuntu.*"
+                                     + ("--shared-files" if subject == "server" else 'files = "shared"'))
+                    self.assertFalse((self.directory / "store").exists())
+
+    def test_a_replay_is_refused_too(self):
+        self.write_file(load="echo new > notes", check="test -s notes", setup="echo old > notes")
+        finding = self.hunt("--kinds", "kill", "--shrink-tests", 0, status=1).results["finding"]
+        self.assertEqual(self.run_program("replay", finding, **self.without_namespaces()).returncode, 254)
+        self.assertFalse((self.directory / "notes").exists())
 
     def test_a_project_below_a_directory_that_hosts_would_hide(self):
         self.directory = Path(self.enterContext(tempfile.TemporaryDirectory(dir="/dev/shm")))
@@ -156,74 +171,40 @@ class Fallback(RealCase):
         self.write_file(services={"s": "rm -f notes; sleep 1d"})
         if self.user is not None:
             shutil.chown(self.directory, self.user)
-        run = self.run_application(status=2)
-        self.assertIn("do not share the whole project", findings_of(run, "doubt")["real-file"])
-        self.assertEqual((notes.read_text(), findings_of(run, "violation")), ("mine", {}))
+        ended = self.run_program("test")
+        self.assertEqual((ended.returncode, notes.read_text()), (254, "mine"))
+        self.assertIn("Move the project", " ".join(ended.stderr.split()))
 
-    def test_new_shared_and_cached_files_and_devices_may_change(self):
-        for name in "out/log", "__pycache__/old", "fixture":
-            self.put(name, "old")
-        job = ("set -e; mkdir -p new; echo a >> new/file; chmod 600 new/file; mv of-prepare new; cat <> fixture; "
-               "echo a > $BRUIT_DIR/own; ln $BRUIT_DIR/own $BRUIT_DIR/link; echo b >> $BRUIT_DIR/link; "
-               "echo a > out/log; rm -f __pycache__/old; echo > /dev/null; echo > /dev/stderr; chmod u+r fixture")
-        self.write_file(shared=["out"], setup="echo a > of-setup", load="sleep 1", check="test ! -e of-setup",
-                        services={"job": {"prepare": "touch of-prepare $BRUIT_DIR/own", "command": job, "once": True},
-                                  "s": "until rm of-setup; do sleep 0.3; done; sleep 1d"})
+    def test_real_files_need_no_namespaces(self):
+        for subject in "service", "check", "command", "server":
+            with self.subTest(subject):
+                flags = self.flags_for(subject, "touch real", files="shared")
+                self.run_test(*(["--shared-files", *flags] if flags else []), **self.without_namespaces())
+                (self.directory / "real").unlink()
+
+
+class Defaults(RealCase):
+    def test_every_version_has_private_files_and_fails_at_the_first_error(self):
+        with contextlib.closing(sqlite3.connect(self.directory / "dev.db")) as database:
+            database.execute("create table orders as select 7")
+        for version in {}, {"version": 1}, {"version": 2}:
+            self.write_file(services={"s": "rm dev.db; sleep 1d"}, check="false; true", load="true", **version)
+            before = self.real_files()
+            self.assertIn("check-failed", findings_of(self.run_test(status=1), "violation"))
+            self.assertEqual(self.real_files(), before)
+            self.write_file(services={"s": "sleep 3; exit 1"}, load="sleep 5", **version)
+            self.assertIn("service-exit", findings_of(self.run_test(status=1), "violation"))
+
+    def test_a_step_that_a_fault_stops_halfway_damages_nothing(self):
+        self.put("settings", "mine")
+        small = self.node("small_app.py")
+        self.write_file(services={"store": f"{small} store"}, setup="sleep 1",
+                        load=f"mv settings saved; {small} ask store ant; mv saved settings")
         before = self.real_files()
-        for _ in range(2):
-            self.run_unprotected("--test-count", 2)
-        del before[self.directory / "__pycache__/old"]
-        self.assertEqual(self.real_files(), {**before, self.directory / "out/log": b"a\n"})
+        self.hunt("--kinds", "kill", "--tests", 8, status=(0, 2))
+        self.assertEqual(self.real_files(), before)
 
-    def test_the_tests_of_a_search_may_change_what_another_has_created(self):
-        self.write_file(services={"s": "echo up >> log; sleep 1d"}, load="sleep 1")
-        hunt = self.hunt("--kinds", "kill", "--tests", 5, **self.without_namespaces())
-        self.assertEqual((hunt.results["undecided"], (self.directory / "log").exists()), (0, False))
-
-    def test_new_files_are_removed_unless_they_are_shared_or_a_step_has_used_their_path(self):
-        for name in "edited", "moved", "linked":
-            self.put(name, "mine")
-        self.write_file(shared=["out"], setup="sed -i s/m/M/ edited; mv moved $BRUIT_DIR", check="touch reports/own",
-                        load="sed -i s/e/E/ edited; mv $BRUIT_DIR/moved back; mkdir -p a/b reports; ln -s ../linked a; "
-                             "touch a/b/c index.lock reports/log out/new; mv a renamed")
-        self.run_unprotected()
-        self.assertEqual({str(path.relative_to(self.directory)) for path in self.real_files()},
-                         {"bruit.toml", "edited", "back", "linked", "reports", "reports/own", "out", "out/new"})
-
-    def test_a_real_database_can_be_read_but_is_not_changed_through_a_new_log(self):
-        sql = self.script("import sqlite3, sys, time\ndatabase = sqlite3.connect(sys.argv[1])\n"
-                          "print(*database.execute(sys.argv[2]), flush=True); time.sleep(999)")
-        for mode in "wal", "delete":
-            with contextlib.closing(sqlite3.connect(self.directory / mode)) as database:
-                database.executescript(f"pragma journal_mode = {mode}; create table t as select 7")
-            for statement, status in ("drop table t", 2), ("select * from t", 0):
-                self.write_file(services={"s": f"{sql} {mode} '{statement}'"})
-                before = self.real_files()
-                self.assertEqual(f"real file {mode} with" in self.run_unprotected(status=status).said, status == 2)
-                self.assertEqual(self.real_files(), before)
-            self.assertEqual(self.said_by("s"), ["(7,)"])
-
-    def test_a_change_that_only_a_fault_causes_makes_a_search_inconclusive(self):
-        notes = self.put("notes", "mine")
-        self.write_file(services={"s": "trap 'rm notes; exit' TERM; sleep 1d & wait"}, load="sleep 1")
-        hunt = self.hunt(status=2, **self.without_namespaces())
-        self.assertIn("The service s would have changed the real file notes", hunt.said)
-        self.assertEqual((hunt.results["found"], notes.read_text()), (False, "mine"))
-
-    def test_the_setup_and_the_check_of_a_command_are_steps_of_the_user(self):
-        notes, report = self.put("notes", "mine"), self.put("report")
-        steps = {"setup": "cp -al notes $BRUIT_DIR; echo setup > report", "check": "echo check >> report"}
-        self.write_file(load="cd $BRUIT_DIR; echo new > draft; mv draft notes", **steps)
-        self.run_unprotected()
-        self.assertEqual(report.read_text(), "setup\ncheck\n")
-        self.write_file(load="echo new > $BRUIT_DIR/notes", **steps)
-        self.assertIn("is a hard link", self.run_unprotected(status=2).said)
-        self.assertEqual(notes.read_text(), "mine")
-
-
-class Commands(RealCase):
-    def test_all_steps_share_private_files_that_the_faults_reach(self):
-        self.need_private_files()
+    def test_all_steps_of_a_command_share_private_files_that_the_faults_reach(self):
         self.put("notes", "b\na\n")
         self.write_file(setup="echo c >> notes", load="sort notes > sorted; cat sorted > notes", check="grep c notes")
         before = self.real_files()
@@ -231,10 +212,90 @@ class Commands(RealCase):
             self.assertRegex(self.hunt("--kinds", kind, "--shrink-tests", 0, status=1).said, r"\./(notes|sorted)")
         self.assertEqual(self.real_files(), before)
 
+    def test_the_run_keeps_new_files_and_lists_changed_ones_and_shared_ones_are_real(self):
+        for name in "edited", "removed", "out/old":
+            self.put(name, "mine")
+        self.write_file(services=IDLE, shared=["out"], setup="echo a > report", load="echo b >> edited; rm removed",
+                        check="cat report > out/old")
+        self.run_test()
+        kept = self.directory / "store/latest/node-folders/test.written"
+        self.assertEqual({str(path.relative_to(kept)): sorted(path.read_text().split())
+                          for path in kept.rglob("*") if path.is_file()},
+                         {"project/report": ["a"], "changed.txt": ["./edited", "./removed"]})
+        self.assertEqual((self.directory / "out/old").read_text(), "a\n")
 
-class OrdinaryFallback(Fallback):
+    def test_each_server_has_its_own_files_and_the_run_keeps_them(self):
+        snapshot = self.put("dump", "mine")
+        self.run_test(*self.server_flags("echo $BRUIT_NODE | tee dump > log", nodes=2))
+        self.assertEqual(snapshot.read_text(), "mine")
+        self.assertEqual([(self.directory / f"store/latest/node-folders/{node}.written/project/log").read_text()
+                          for node in ("n0", "n1")], ["n0\n", "n1\n"])
+
+
+class Caches(RealCase):
+    TAG = "Signature: 8a477f597d28d172789f06886806bc55"
+
+    def test_only_the_steps_of_an_application_with_services_warm_the_real_ones(self):
+        self.put("module.py")
+        command = self.script("import module") + "; mkdir -p ~/.cache/go-build/00; echo a > ~/.cache/go-build/00/entry"
+        for subject, is_warm in ("service", False), ("command", False), ("check", True):
+            self.run_test(*self.flags_for(subject, command))
+            self.assertEqual([bool(list(self.directory.glob("__pycache__/module.*.pyc"))),
+                              (self.home / ".cache/go-build/00/entry").exists()], [is_warm] * 2, subject)
+
+    def test_a_step_cannot_make_real_data_a_cache(self):
+        self.put("data/orders", "mine")
+        for command in (f"echo '{self.TAG}' > data/CACHEDIR.TAG; echo > data/orders",
+                        "ln -s data __pycache__; echo > __pycache__/orders"):
+            self.write_file(services=IDLE, check=command, load="true")
+            self.run_test()
+            self.assertEqual({path.name: path.read_text() for path in self.directory.glob("data/*")},
+                             {"orders": "mine"}, command)
+
+
+class Handover(RealCase):
+    def test_a_service_that_uses_what_a_step_has_changed_ends_the_test(self):
+        self.put("conf/old", "mine")
+        for step, use in (("echo 1 > conf/new", "cat conf/new"), ("echo 1 > conf/old", "cat conf/old"),
+                          ("rm conf/old", "test -e conf/old"), ("echo 1 > conf/new", "ls conf"),
+                          ("mkdir conf/sub; touch conf/sub/new", "ls conf/sub")):
+            with self.subTest(step=step, use=use):
+                self.write_file(setup=step, load="sleep 5", services={"s": f"sleep 3; {use}; sleep 1d"})
+                self.assertRegex(findings_of(self.run_test(status=2), "doubt")["unshared-file"],
+                                 r'(?s)The service s used conf/\S+ after a step had changed it.*volumes = \["files:conf')
+
+    def test_a_change_that_only_a_restart_meets_makes_a_search_inconclusive(self):
+        self.put("conf/old", "mine")
+        self.write_file(load="echo 1 > conf/old; sleep 2", services={"s": "cat conf/old; sleep 1d"})
+        self.assertIn("used conf/old after a step had changed it",
+                      " ".join(self.hunt("--kinds", "kill", status=2).said.split()))
+
+    def test_a_volume_hands_the_files_over(self):
+        volumes = ["files:./conf"]
+        self.write_file(steps={"volumes": volumes}, setup="echo 1 > conf/new", load="sleep 5", check="cat conf/seen",
+                        services={"s": {"command": "sleep 3; cp conf/new conf/seen; sleep 1d", "volumes": volumes}})
+        self.run_test()
+        self.assertEqual((self.said_by("test"), (self.directory / "conf").exists()), (["1"], False))
+
+    def test_files_that_only_the_steps_use_end_nothing(self):
+        self.put("module.py")
+        service = self.script("import time\ntime.sleep(3)\nimport module\ntime.sleep(999)")
+        self.write_file(setup="echo 1 > report; mkdir -p logs", load="sleep 5",
+                        services={"s": f"mkdir -p logs; {service}"})
+        self.assertEqual(findings_of(self.run_test(), "doubt"), {})
+
+
+class OrdinaryRefusal(Refusal):
     user = NOBODY
 
 
-class OrdinaryCommands(Commands):
+class OrdinaryDefaults(Defaults):
+    user = NOBODY
+
+
+class OrdinaryCaches(Caches):
+    user = NOBODY
+
+
+class OrdinaryHandover(Handover):
     user = NOBODY

@@ -29,13 +29,8 @@ class ServerCase(Case):
         return self.bruit("test", "--node-count", nodes, "--time-limit", 6, "--seed", seed, *flags,
                           *self.set_arguments(*flaws), **options)
 
-    def skip_unless_repeatable(self, results):
-        if any("namespaces" in reason for reason in results["not-repeatable-because"]):
-            self.skipTest("this system refuses namespaces")
-        super().skip_unless_repeatable(results)
-
     def assert_no_obstacle(self, run):
-        self.assertEqual([reason for reason in run.obstacles if "namespaces" not in reason], [])
+        self.assertEqual(run.obstacles, [])
 
     def assert_as_on_linux(self, script, *wrapper, setup="true"):
         """The script of nodes/ prints the same as a server, and on the real network behind `wrapper` and `setup`."""

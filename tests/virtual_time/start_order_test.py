@@ -94,7 +94,6 @@ class Order(StartCase):
 class Volumes(StartCase):
     def setUp(self):
         super().setUp()
-        self.need_private_files()
 
     def test_hosts_share_a_volume_that_begins_as_prepare_has_left_it(self):
         self.put("data/real", "mine")

@@ -126,7 +126,6 @@ print(later.getsockname(), os.readlink(f"/proc/self/fd/{later.fileno()}"))""") +
                 self.assertEqual((self.said_by("s"), self.warm_starts), ([said], warm_starts))
 
     def test_a_prepared_file_is_the_same_input_in_each_test(self):
-        self.need_private_files()
         self.write({"s": {"prepare": "echo made > settings",
                           "command": self.script("import asyncio\nprint(open('settings').read())") + STAY}})
         self.assert_is_same(warm_starts=1)

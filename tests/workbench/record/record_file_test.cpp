@@ -41,7 +41,7 @@ TEST(RecordFile, RefusesADamagedFileAndALaterVersion) {
   const std::string text = to_json(sample());
   EXPECT_FALSE(parse_record(text.substr(0, text.size() / 2)));
   EXPECT_FALSE(parse_record(R"({"version":1,"seen":{"packets":3}})"));
-  EXPECT_FALSE(parse_record(R"({"version":2})"));
+  EXPECT_FALSE(parse_record(R"({"version":3})"));
   EXPECT_TRUE(parse_record(R"({"version":1})"));
 }
 

@@ -17,7 +17,7 @@
 namespace bruit::workbench {
 namespace {
 
-constexpr std::int64_t record_version = 1;
+constexpr std::int64_t record_version = 2;
 // Half a million packets with the longest texts take less than that.
 constexpr std::uint64_t record_size_max = std::uint64_t{1} << 30U;
 
@@ -172,7 +172,7 @@ std::optional<TestRecord> parse_record(std::string_view text) {
     const RecordReader reader(std::get<boost::json::value>(parsed));
     std::int64_t version = 0;
     reader("version", version);
-    if (version != record_version) return std::nullopt;
+    if (version < 1 || version > record_version) return std::nullopt;
     TestRecord record;
     each_field(record, reader);
     return record;
