@@ -37,10 +37,10 @@ TEST(Acquittals, AListThatIsReadAsNilAndThenWithElementsIsAnInternalAnomaly) {
            "{:process 1 :type :ok :f :txn :value [[:append 2 7]]}\n";
   };
   const std::string changed = history("[[:r 2 nil] [:r 1 [1]] [:r 2 [7]]]");
-  const Finished complete = check(changed, {"--consistency-models", "read-atomic", "--complete"});
+  const Finished complete = check(changed, {"--consistency-models", "read-atomic"});
   EXPECT_EQ(complete.code, 1) << complete.err;
   EXPECT_THAT(complete.out, HasSubstr(":internal"));
-  EXPECT_THAT(check(changed, {"--consistency-models", "read-atomic"}).err,
+  EXPECT_THAT(check(changed, {"--consistency-models", "read-atomic", "--no-complete"}).err,
               HasSubstr("--complete reports it as :internal"));
   EXPECT_EQ(check(history("[[:r 2 nil] [:r 1 [1]] [:r 2 []]]"),
                   {"--consistency-models", "read-atomic", "--complete"})

@@ -95,7 +95,7 @@ TEST(CheckCommand, AgainstOtherModels) {
 TEST(CheckCommand, SaysOfAModelThatItForbidsNothing) {
   const Finished finished = check({"-w", "txn-list-append", recorded("txn-list-append-stale"),
                                    "--consistency-models", "linearizable,serializable,PRAM"});
-  EXPECT_EQ(finished.code, 0);
+  EXPECT_EQ(finished.code, 2);
   EXPECT_THAT(finished.err, HasSubstr("note: Nothing that linearizable and PRAM forbid is "
                                       "checked, as in Maelstrom"));
 }
@@ -109,12 +109,11 @@ TEST(CheckCommand, AsJson) {
   EXPECT_EQ(results.at("workload").as_object().at("anomaly-types").as_array().at(0), "G1a");
 }
 
-TEST(CheckCommand, EveryKindOfCycleOnDemand) {
-  const std::vector<std::string> words = {"-w", "txn-rw-register", recorded("real-ex-6c")};
+TEST(CheckCommand, EveryKindOfCycleUnlessEllesVerdictIsWanted) {
+  std::vector<std::string> words = {"-w", "txn-rw-register", recorded("real-ex-6c")};
+  const Finished finished = check(words);
+  words.emplace_back("--no-complete");
   EXPECT_THAT(check(words).err, HasSubstr("--complete looks for every kind"));
-  std::vector<std::string> complete = words;
-  complete.emplace_back("--complete");
-  const Finished finished = check(complete);
   EXPECT_EQ(finished.code, 1);
   EXPECT_EQ(finished.err.find("--complete"), std::string::npos);
 }
@@ -196,7 +195,8 @@ TEST(CheckCommand, OnlyTheDirectoryOfMaelstromAllowsAStaleCounter) {
   std::ofstream(folder.path() / "results.edn") << "{:counter {:valid? false}, :valid? false}";
   EXPECT_EQ(check({folder.path().string()}).code, 1);
   std::ofstream(folder.path() / "results.edn") << "{:net {:valid? true}, :valid? true}";
-  EXPECT_EQ(check({folder.path().string()}).code, 0);
+  EXPECT_EQ(check({folder.path().string(), "--no-complete"}).code, 0);
+  EXPECT_EQ(check({folder.path().string()}).code, 2) << "the run has no final read";
 }
 
 TEST(CheckCommand, AStoredFailureThatItDoesNotFindIsNamed) {

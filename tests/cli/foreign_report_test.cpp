@@ -100,8 +100,8 @@ TEST_F(ForeignReport, TakesTheFlagsOfACheck) {
 {:process 0, :type :invoke, :f :read, :value nil}
 {:process 0, :type :ok, :f :read, :value nil}
 )");
-  EXPECT_THAT(run("explain", {history}).out, Not(HasSubstr("not linearizable")));
-  expect_reason({history, "--complete", "-w", "lin-kv"}, "h.html", "read returned nil");
+  EXPECT_THAT(run("explain", {history, "--no-complete"}).out, Not(HasSubstr("not linearizable")));
+  expect_reason({history, "-w", "lin-kv"}, "h.html", "read returned nil");
   for (const char* command : {"report", "explain"}) {
     const Finished finished = run(command, {history, "-w", "echo"});
     EXPECT_EQ(finished.code, 254);

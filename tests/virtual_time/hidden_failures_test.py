@@ -84,7 +84,7 @@ class WrongData(Case):
     def test_what_maelstrom_accepts_is_a_violation_unless_its_verdict_is_asked_for(self):
         for workload, lie, kind, flags in (
                 ("broadcast", "invents", "phantom", []),
-                ("g-set", "keeps-refused", "phantom", []),
+                ("broadcast", "keeps-refused", "phantom", []),
                 ("broadcast", "first-final-read-is-empty", "lost-value", ["--concurrency", 2]),
                 ("g-counter", "counts-ahead", "wrong-sum", []),
                 ("lin-kv", "forgets", "empty-read", []),

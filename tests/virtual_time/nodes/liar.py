@@ -23,11 +23,9 @@ def read_all():
         return {"value": sum(values) + (0 if is_final else 1000)}
     if LIE == "refuses-final-reads":
         return error(11) if is_final else {"value": sum(values)}
-    if LIE == "keeps-refused":
-        return {"value": values}
     if LIE == "invents":
         return {"messages": list(range(1000))}
-    return {"messages": [] if final_reads == 1 else values}
+    return {"messages": [] if LIE == "first-final-read-is-empty" and final_reads == 1 else values}
 
 
 def use_register(body):
@@ -52,7 +50,7 @@ def answer(body):
         return {"txn": [run_step(*step) for step in body["txn"]]}
     if body["type"] == "read":
         return read_all()
-    values.extend(body[field] for field in ("message", "element", "delta") if field in body)
+    values.extend(body[field] for field in ("message", "delta") if field in body)
     return error(11) if LIE == "keeps-refused" and len(values) == 2 else {}
 
 

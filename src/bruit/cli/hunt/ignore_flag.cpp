@@ -95,7 +95,8 @@ std::string resolve_ignored(const std::string& written, std::set<std::string>& o
     throw CLI::ValidationError("name a finding or a kind of violation");
   }
   older_findings.merge(found.older_findings);
-  return fmt::to_string(fmt::join(found.words, ","));
+  // No option accepts an empty value, so a list without words is a lone comma.
+  return found.words.empty() ? "," : fmt::to_string(fmt::join(found.words, ","));
 }
 
 }  // namespace

@@ -166,16 +166,12 @@ void add_ignored_counter_results(const History& history, Coverage& coverage) {
                            "only final reads are compared with the sum, unless --complete is given",
                            Coverage::Doubt::never, others);
   } else {
-    const auto stale_reads =
-        has_final_read_phase(history) ? StaleReads::are_allowed : StaleReads::are_errors;
-    for (const BoundedRead& read : find_read_bounds(history, stale_reads)) {
+    for (const BoundedRead& read : find_read_bounds(history, StaleReads::are_allowed)) {
       if (!read.fits())
         coverage.add_error(fmt::format("A read is out of bounds: {}.", describe(read, history)));
     }
   }
-  const bool is_compared_to_bounds =
-      coverage.rigor == Rigor::complete && others > 0 && !has_final_read_phase(history);
-  if (finals == 0 && !is_compared_to_bounds) {
+  if (finals == 0) {
     coverage.nothing_compared = "No final read (:final? true) succeeded, so no sum was compared";
   }
 }

@@ -551,14 +551,15 @@ CheckerResults check_run(const Engine& engine) {
   return checked;
 }
 
-// An empty read has a clearer text than the cycle of operations that it causes.
+// An empty read or an invented value has a clearer text than the cycle that it causes.
 void complete_check(const Engine& engine, std::span<const Finding> conduct, CheckResult& result) {
   const TestOptions& options = engine.options();
   const bool has_more_rules =
-      has_transactions(options.workload) ||
-      (options.workload == Workload::lin_kv &&
-       std::ranges::count(conduct, Conduct::empty_read, &Finding::conduct) == 0);
-  if (!has_more_rules || result.validity == Validity::invalid) return;
+      has_transactions(options.workload) || options.workload == Workload::lin_kv;
+  if (!has_more_rules || result.validity == Validity::invalid ||
+      std::ranges::any_of(conduct, proves_wrong_data, &Finding::conduct)) {
+    return;
+  }
   CheckResult whole = check_history(options.workload, engine.history(), options.consistency_models,
                                     Rigor::complete);
   if (whole.validity == Validity::invalid && !whole.lacks_dependencies) result = std::move(whole);
