@@ -312,9 +312,6 @@ CMD exit 1
 class Projects(InitCase):
     """Each passes `bruit init` and `bruit test` without an edit."""
 
-    def setUp(self):
-        super().setUp()
-
     def test_a_slow_database_with_a_migration_and_a_seeding_job(self):
         small = self.node("small_app.py")
         self.convert(f"""

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from application_case import findings_of, toml
 from file_calls import ADMINISTRATIVE, CHANGES, FAILING, PRELUDE, WITHOUT_EFFECT_ON_FILES
+from harness import NODES, python
 from project_case import NOBODY, ProjectCase
 
 GET_FLAGS = 0x80086601
@@ -65,8 +66,8 @@ class RealCase(ProjectCase):
         self.put("bruit.toml", "".join(f"{key} = {toml(value)}\n" for key, value in {"check": "true", **keys}.items()))
 
     def server_flags(self, command, nodes=1):
-        return ["-w", "echo", "--node-count", nodes, "--time-limit", 30, "--rate", 1, "--server", f"{command}; sleep 1d",
-                "--bin", "/bin/sh", "--", "-c", f"exec {self.node('probes.py')} echo"]
+        return ["-w", "echo", "--node-count", nodes, "--server", f"{command}; sleep 1d",
+                *python("-S", self.put("probes.py", (NODES / "probes.py").read_text()), "echo")]
 
     def flags_for(self, subject, command, **keys):
         if subject == "server":
@@ -217,7 +218,7 @@ class Defaults(RealCase):
             self.put(name, "mine")
         self.write_file(services=IDLE, shared=["out"], setup="echo a > report", load="echo b >> edited; rm removed",
                         check="cat report > out/old")
-        self.run_test()
+        self.run_application()
         kept = self.directory / "store/latest/node-folders/test.written"
         self.assertEqual({str(path.relative_to(kept)): sorted(path.read_text().split())
                           for path in kept.rglob("*") if path.is_file()},
@@ -237,11 +238,12 @@ class Caches(RealCase):
 
     def test_only_the_steps_of_an_application_with_services_warm_the_real_ones(self):
         self.put("module.py")
-        command = self.script("import module") + "; mkdir -p ~/.cache/go-build/00; echo a > ~/.cache/go-build/00/entry"
+        command = self.script("import module") + (f"; mkdir -p ~/.cache/tool/00; cd ~/.cache/tool; "
+                                                  f"echo '{self.TAG}' > CACHEDIR.TAG; echo a > 00/entry")
         for subject, is_warm in ("service", False), ("command", False), ("check", True):
             self.run_test(*self.flags_for(subject, command))
             self.assertEqual([bool(list(self.directory.glob("__pycache__/module.*.pyc"))),
-                              (self.home / ".cache/go-build/00/entry").exists()], [is_warm] * 2, subject)
+                              (self.home / ".cache/tool/00/entry").exists()], [is_warm] * 2, subject)
 
     def test_a_step_cannot_make_real_data_a_cache(self):
         self.put("data/orders", "mine")
@@ -258,7 +260,7 @@ class Handover(RealCase):
         self.put("conf/old", "mine")
         for step, use in (("echo 1 > conf/new", "cat conf/new"), ("echo 1 > conf/old", "cat conf/old"),
                           ("rm conf/old", "test -e conf/old"), ("echo 1 > conf/new", "ls conf"),
-                          ("mkdir conf/sub; touch conf/sub/new", "ls conf/sub")):
+                          ("mkdir conf/sub; touch conf/sub/new", "cat conf/sub/*")):
             with self.subTest(step=step, use=use):
                 self.write_file(setup=step, load="sleep 5", services={"s": f"sleep 3; {use}; sleep 1d"})
                 self.assertRegex(findings_of(self.run_test(status=2), "doubt")["unshared-file"],

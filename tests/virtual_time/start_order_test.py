@@ -92,9 +92,6 @@ class Order(StartCase):
 
 
 class Volumes(StartCase):
-    def setUp(self):
-        super().setUp()
-
     def test_hosts_share_a_volume_that_begins_as_prepare_has_left_it(self):
         self.put("data/real", "mine")
         top = f"/{self.top.name}"

@@ -22,7 +22,7 @@ def contents_of(path):
 class Directory(ProjectCase):
     def test_a_directory_of_the_user_is_refused_and_stays_as_it_is(self):
         self.write()
-        for name in "current", "latest", "orders/1.json", "hunt/notes.txt", "application/main.py", ".hidden":
+        for name in "current", "latest", "orders/1.json", "hunt/notes", "findings/a.txt", "application/a.py", ".hidden":
             with self.subTest(name):
                 shutil.rmtree(self.directory / "store", ignore_errors=True)
                 own = self.put(f"store/{name}", "mine")
@@ -30,11 +30,11 @@ class Directory(ProjectCase):
                 for command in ["test"], ["hunt"], ["challenge", "1", "--virtual-time"]:
                     ended = self.run_program(*command)
                     self.assertIn(ended.returncode, (254, 255))
-                    self.assertRegex(" ".join(ended.stderr.split()), f"it has store/{name}.*--store")
+                    self.assertRegex(" ".join(ended.stderr.split()), rf"it has \S*store/{name}.*--store")
                 self.assertEqual([path for path in self.directory.glob("store/**/*") if not path.is_dir()], [own])
                 self.assertEqual((own.read_text(), (self.directory / "store").stat().st_mode), ("mine", mode))
 
-    def test_an_empty_directory_and_a_store_of_maelstrom_are_used_and_closed(self):
+    def test_an_empty_directory_and_a_store_without_a_mark_are_used_and_closed(self):
         self.write()
         store, run = self.directory / "store", "echo/20240101T101010.123+0100"
         for is_empty in True, False:
@@ -42,6 +42,7 @@ class Directory(ProjectCase):
             store.mkdir(0o755)
             if not is_empty:
                 self.put(f"store/{run}/jepsen.log")
+                self.put("store/findings/check-failed-0123abcd.txt", "# finding: 3\n")
                 (store / "current").symlink_to(run)
             for _ in range(2):
                 self.run_application()

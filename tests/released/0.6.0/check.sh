@@ -72,7 +72,19 @@ watch_state() {
 redis_commands() { with_agent clean a redis-cli -s s.sock COMMAND LIST; }
 restore() { bruit-agent import --socket s.sock keys.jsonl && bruit-agent export --socket s.sock | cut -d , -f 1-3; }
 export_file() { with_agent new c restore; }
+schedule() {
+  bruit test -w broadcast --bin "$bin/broadcast-3c" --virtual-time --node-count 2 --time-limit 5 --seed 1 \
+    --schedule ../sync.txt > /dev/null
+  echo "exit $?"
+}
+finding() {
+  bruit check ../finding > /dev/null; echo "check: exit $?"
+  bruit explain ../finding | grep -oE 'read 16' | sort -u
+  bruit report ../finding -o report.html > /dev/null; echo "report: exit $?"
+}
 
-for name in clean_directory killed_directory cursor_file watch_state redis_commands export_file; do try "$name"; done
+for name in clean_directory killed_directory cursor_file watch_state redis_commands export_file schedule finding; do
+  try "$name"
+done
 echo "$passed passed, $failed failed"
 ((failed == 0))

@@ -56,9 +56,11 @@ if sys.argv[1] == "api":
         settings.write("STARTED=yes\n")
     http.server.HTTPServer(("", 8000), Handler).serve_forever()
 elif sys.argv[1] == "load":
-    for name in "TOKEN", "OF_FILE":
-        ask_redis(os.environ[name])
-        call("POST", os.environ[name], os.environ[name])
-        open(NOTE, "w").close()
+    tokens = [os.environ["TOKEN"], os.environ["OF_FILE"]]
+    call("POST", tokens[0], " ".join(tokens))
+    open(NOTE, "w").close()
+    for each in tokens:
+        ask_redis(each)
+        call("GET", each)
 else:
     assert call("GET", os.environ["TOKEN"]) or not os.path.exists(NOTE), "an order is lost"

@@ -87,6 +87,11 @@ bool is_link_to_run(const fs::path& path) {
          is_timestamp(fs::read_symlink(path, ignored).filename());
 }
 
+bool begins_with(const fs::path& file, std::string_view text) {
+  std::string line;
+  return std::getline(std::ifstream(file), line) && line.starts_with(text);
+}
+
 // Returns an entry that a store of Maelstrom or bruit would not have. The directory of a workload
 // is empty once its runs were deleted, and the links of the store then show what it is.
 std::optional<fs::path> find_foreign_entry(const fs::path& root) {
@@ -99,17 +104,12 @@ std::optional<fs::path> find_foreign_entry(const fs::path& root) {
     for (const fs::directory_entry& inner : fs::directory_iterator(entry, error)) {
       if (is_stray_file(inner.path().filename())) continue;
       is_known = is_timestamp(inner.path().filename()) || is_link_to_run(inner) ||
-                 (name == "findings" && inner.path().filename().string().starts_with("shard-"));
+                 (name == "findings" && begins_with(inner, "# finding: "));
       if (!is_known) return inner.path();
     }
     if (!is_known || !entry.is_directory(error)) return entry.path();
   }
   return std::nullopt;
-}
-
-bool has_store_mark(const fs::path& root) {
-  std::string line;
-  return std::getline(std::ifstream(root / ignore_file_name), line) && line.starts_with(store_mark);
 }
 
 }  // namespace
@@ -141,7 +141,8 @@ fs::path make_timed_folder(const fs::path& parent, std::chrono::system_clock::ti
 
 void make_store(const fs::path& root) {
   make_folder(root);
-  if (const auto foreign = has_store_mark(root) ? std::nullopt : find_foreign_entry(root)) {
+  const bool has_mark = begins_with(root / ignore_file_name, store_mark);
+  if (const auto foreign = has_mark ? std::nullopt : find_foreign_entry(root)) {
     throw StoreError(fmt::format(
         "cannot use {} as the store: it has {}, which neither bruit nor Maelstrom has written. Name "
         "a new or empty directory with --store",
