@@ -13,7 +13,6 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "virtual_time"))
-from harness import SYS_UNSHARE, refusing  # noqa: E402
 
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples/applications"
 DATE = "2027-03-01"
@@ -123,19 +122,10 @@ class Application(Example):
         self.assertGreaterEqual(results["runs"], max(results["application"]["round_size"], CORRECTED_TESTS_MIN))
         self.assertEqual(results["undecided"], 0, self.output)
 
-    def test_it_passes_twice_without_namespaces(self):
-        for _ in range(2):
-            results = self.bruit("test", "--seed", 1, bug=None, statuses=[0], preexec_fn=refusing(SYS_UNSHARE))
-            self.assertFalse(results["application"]["private-files"])
-
 
 class Shop(Application, Bug, unittest.TestCase):
     name = "shop"
     symptom = "Lists differ"
-
-    def test_the_bug_is_found_without_namespaces(self):
-        self.hunt(1, SEARCH_TESTS_MAX, "--shrink-tests", 0, bug=None, statuses=[1], preexec_fn=refusing(SYS_UNSHARE))
-        self.assertIn("the warehouse did not take order", self.output)
 
 
 class SignUp(Application, Bug, unittest.TestCase):

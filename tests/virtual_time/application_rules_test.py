@@ -5,10 +5,9 @@ from application_case import RETRYING, SMALL, ApplicationCase, findings_of
 from harness import BRUIT
 
 
-class Versions(ApplicationCase):
-    def test_a_step_stops_at_its_first_failure_in_version_2(self):
-        for keys, status in (({}, 0), ({"version": 1}, 0), ({"shell": "sh -e"}, 1), ({"version": 2}, 1),
-                             ({"version": 2, "shell": "sh"}, 0)):
+class Keys(ApplicationCase):
+    def test_a_step_stops_at_its_first_failure(self):
+        for keys, status in ({}, 1), ({"version": 1}, 1), ({"shell": "sh -e"}, 1), ({"shell": "sh"}, 0):
             with self.subTest(keys):
                 self.write({"db": "false; sleep 1d"}, load="true", check="false\ntrue", **keys)
                 run = self.run_application(status=status)

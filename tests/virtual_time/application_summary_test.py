@@ -115,7 +115,7 @@ check = "cd $BRUIT_DIR; for file in *; do test -s $file || { echo error: $file i
 
 
 class Exits(SummaryCase):
-    def test_a_service_that_dies_with_another_is_a_finding_in_version_2(self):
+    def test_a_service_that_dies_with_another_is_a_finding(self):
         services = {"api": f"{RETRYING} 0.05 exit", "store": f"{SMALL} store"}
         self.write(services, version=2, load="sleep 0.2")
         hunt = self.hunt(*SHORT, status=1)

@@ -121,14 +121,6 @@ class Volumes(StartCase):
         self.write({"s": job(locker, replicas=2, volumes=["v:data"])}, setup=SECOND)
         self.assertEqual((self.run_application().obstacles, self.said_by("test")), ([], ["6"]))
 
-    def test_without_namespaces_a_volume_is_a_real_directory(self):
-        self.write({"fill": job("chmod 700 data && echo job > data/log", volumes=["v:data"]),
-                    "s": {"command": f"cat data/log{STAY}", "volumes": ["v:data"], **after("fill")}})
-        run = self.bruit("test", **self.without_namespaces())
-        self.assertEqual(self.said_by("s"), ["job"])
-        self.assertIn("the volume v is the real directory data", notes_of(run))
-        self.assertFalse((self.directory / "data").exists())
-
 
 class OrdinaryVolumes(Volumes):
     user = NOBODY

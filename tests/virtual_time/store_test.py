@@ -52,14 +52,13 @@ class Directory(ProjectCase):
 class Secrets(ProjectCase):
     def setUp(self):
         super().setUp()
-        (self.home / "redis-server").symlink_to(shutil.which("redis-check-rdb") or self.skipTest("Redis is missing"))
         user = self.node("token_user.py")
         self.put(".env", f"OF_FILE={TOKENS['OF_FILE']}\n")
         self.put("compose.yaml", f"""
 services:
   cache:
     build: .
-    command: {self.home}/redis-server --protected-mode no --save ''
+    command: {user} cache
   api:
     build: .
     command: {user} api
@@ -69,7 +68,7 @@ services:
         self.said = self.run_program("init", **self.options).stdout
         file = self.directory / "bruit.toml"
         text = re.sub("(?m)^(setup|check) = .*\n", "", file.read_text())
-        file.write_text(f'load = "{user} load"\ncheck = "{user} check"\n{text}\n'
+        file.write_text(f'recovery-timeout = 1\nload = "{user} load"\ncheck = "{user} check"\n{text}\n'
                         '[environment]\nOF_FILE = { env-file = ".env" }\n')
 
     def run_bruit(self, *arguments, status):
@@ -88,7 +87,7 @@ services:
         for name in "POST /orders\n", "AUTH\n", "SET key\n":
             self.assertIn(name, re.sub(" #....\n", "\n", packets))
         self.run_bruit("test", "--seed", 1, *self.faults("0s fragment"), status=0)
-        self.run_bruit("hunt", "--seed", 1, "--kinds", "kill", "--shrink-tests", 3, status=1)
+        self.run_bruit("hunt", "--seed", 1, "--kinds", "kill", "--shrink-tests", 3, "--jobs", 1, status=1)
         self.assertIn("an order is lost", self.said)
         self.run_bruit("replay", "latest", status=1)
         self.assertEqual(self.files_with_a_token(), set())

@@ -127,9 +127,8 @@ class Doctor(Case):
         program = self.directory / "bruit" if "user" in options else BRUIT
         ended = subprocess.run([program, "test", "--no-report", "--store", f"store-{len(options)}"], cwd=self.directory,
                                capture_output=True, text=True, check=False, **options)
-        self.assertEqual(ended.returncode, 1, ended.stderr)
         is_refused = "private files are unavailable" in ended.stderr
-        self.assertEqual("bruit doctor" in ended.stderr, is_refused)
+        self.assertEqual(ended.returncode, 254 if is_refused else 1, ended.stderr)
         return not is_refused
 
     def test_it_agrees_with_a_test_for_each_user(self):

@@ -1,9 +1,11 @@
 """Programs that send tokens in every usual way, and print none.
 
     token_user.py api     stores nothing durably, and answers HTTP
-    token_user.py load    sends the tokens to `api` and to the Redis of `cache`
+    token_user.py cache   answers as Redis does, and quotes each command in an error
+    token_user.py load    sends the tokens to both
     token_user.py check   fails if `api` has forgotten the load's request
 """
+import contextlib
 import http.client
 import http.server
 import os
@@ -42,7 +44,7 @@ def call(method: str, token: str, body: str | None = None) -> bytes:
 
 def ask_redis(token: str) -> None:
     with socket.create_connection(("cache", 6379), timeout=5) as peer:
-        for words in ["AUTH", token], ["HELLO", "2", "AUTH", "default", token], ["SET", "key", token], ["GET", "key"]:
+        for words in ["AUTH", token], ["HELLO", "2", "AUTH", "default", token], ["SET", "key", token]:
             strings = "".join(f"${len(word)}\r\n{word}\r\n" for word in words)
             peer.sendall(f"*{len(words)}\r\n{strings}".encode())
             peer.recv(1000)
@@ -55,6 +57,12 @@ if sys.argv[1] == "api":
     with open(".env", "a") as settings:
         settings.write("STARTED=yes\n")
     http.server.HTTPServer(("", 8000), Handler).serve_forever()
+elif sys.argv[1] == "cache":
+    server = socket.create_server(("", 6379))
+    while True:
+        with server.accept()[0] as client, contextlib.suppress(ConnectionError):
+            while request := client.recv(1000):
+                client.sendall(b"-ERR unknown command " + b" ".join(request.split()) + b"\r\n")
 elif sys.argv[1] == "load":
     tokens = [os.environ["TOKEN"], os.environ["OF_FILE"]]
     call("POST", tokens[0], " ".join(tokens))
