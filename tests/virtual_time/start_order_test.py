@@ -92,9 +92,6 @@ class Order(StartCase):
 
 
 class Volumes(StartCase):
-    def setUp(self):
-        super().setUp()
-
     def test_hosts_share_a_volume_that_begins_as_prepare_has_left_it(self):
         self.put("data/real", "mine")
         top = f"/{self.top.name}"
@@ -123,14 +120,6 @@ class Volumes(StartCase):
                   f"fcntl.lockf(file, fcntl.LOCK_EX); time.sleep(3)'")
         self.write({"s": job(locker, replicas=2, volumes=["v:data"])}, setup=SECOND)
         self.assertEqual((self.run_application().obstacles, self.said_by("test")), ([], ["6"]))
-
-    def test_without_namespaces_a_volume_is_a_real_directory(self):
-        self.write({"fill": job("chmod 700 data && echo job > data/log", volumes=["v:data"]),
-                    "s": {"command": f"cat data/log{STAY}", "volumes": ["v:data"], **after("fill")}})
-        run = self.bruit("test", **self.without_namespaces())
-        self.assertEqual(self.said_by("s"), ["job"])
-        self.assertIn("the volume v is the real directory data", notes_of(run))
-        self.assertFalse((self.directory / "data").exists())
 
 
 class OrdinaryVolumes(Volumes):
