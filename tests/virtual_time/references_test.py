@@ -81,6 +81,13 @@ class References(InitCase):
         self.write(environment={"URL": {"expands": "x"}})
         self.assertIn("not a reference", self.bruit("test", status=254).said)
 
+    def test_an_error_in_an_env_file_does_not_quote_the_value(self):
+        self.put(".env", "TOKEN=a${!made-up}\n")
+        self.write(environment={"TOKEN": {"env-file": ".env"}})
+        said = self.bruit("test", status=254).said
+        self.assertIn(".env: line 1: ", said)
+        self.assertNotIn("made-up", said)
+
     def test_a_path_of_the_container_still_becomes_one_of_the_project(self):
         self.put(".env", "DB=sqlite:////app/data/x\nKEYED=/app/data/x?key=made-up\n")
         service = self.convert("services: {a: {command: x, env_file: .env, working_dir: /app, volumes: ['.:/app']}}")

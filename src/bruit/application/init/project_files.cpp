@@ -154,8 +154,10 @@ std::string Interpolation::expand_braces(std::string_view inner, std::size_t dep
   if (has_colon) rest.remove_prefix(1);
   if (has_colon && value == "") value.reset();
   if (name.empty() || (rest.empty() ? has_colon : rest.find_first_of("-+?") != 0)) {
-    throw std::invalid_argument(fmt::format(
-        "${{{}}} is not a valid variable. Write $$ for a dollar sign", workbench::excerpt(inner)));
+    // The value in an env file may be a secret.
+    throw std::invalid_argument(
+        fmt::format("${{{}}} is not a valid variable. Write $$ for a dollar sign",
+                    being_read_ != nullptr ? "..." : workbench::excerpt(inner)));
   }
   if (rest.starts_with('+')) return value ? expand(rest.substr(1), depth + 1) : "";
   if (value) {
