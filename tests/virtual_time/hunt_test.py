@@ -73,11 +73,12 @@ class Explanations(Case):
                          r"A key had no value after a write to it was acknowledged.*\nKey \d+: the read that ended at")
         self.bruit(*printed_command(run), status=1)
 
-    def test_polls_that_are_always_empty_are_a_failure_only_for_a_search(self):
+    def test_polls_that_are_always_empty_are_a_failure_although_maelstrom_is_undecided(self):
         run = self.hunt("kafka", "empty-polls", "--node-count", 1, shrink_tests=4)
         self.assertIn("Kind of violation: unseen", run.said)
-        self.bruit(*printed_command(run), status=1)
-        self.bruit(*(word for word in printed_command(run) if word != "--require-proof"), status=2)
+        command, *flags = (word for word in printed_command(run) if word != "--require-proof")
+        self.bruit(command, *flags, status=1)
+        self.bruit(command, "--no-complete", *flags, status=2)
 
     def test_a_poll_that_timed_out_is_named(self):
         self.assertRegex(self.hunt("kafka", "slow-polls", "--node-count", 1).results["why"],

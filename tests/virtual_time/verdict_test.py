@@ -26,7 +26,7 @@ class Verdicts(Case):
         run = self.hunt("-w", "lin-kv", "--exact-node-count", 2, *failing("proxies"))
         self.assertEqual(self.assert_one_verdict(run), ["empty-read"])
         self.assertRegex(self.explain(run.results["run"]), r">> n\d: read .* -> failed :key-does-not-exist")
-        self.assertIn("Kind of violation: empty-read", self.check(run.results["run"]))
+        self.assertIn("a read returned nil, but", self.check(run.results["run"]))
         self.bruit(*printed_command(run), "fixed")
 
     def test_a_value_that_one_node_lacks_is_found_whichever_node_is_read_last(self):

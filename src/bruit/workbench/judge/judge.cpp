@@ -465,6 +465,8 @@ class Judge {
         {fmt::format("Value {} was lost on {}: only the final reads of other nodes returned it.",
                      value, options_.nodes[node]),
          "Maelstrom's checker misses this loss, because another node was read later."});
+    const Sentences& cause = evidence_.stale_cause;
+    finding.text.insert(finding.text.begin(), cause.begin(), cause.end());
     finding.operations = named(cited);
     finding.may_be_slowness = true;
   }

@@ -12,6 +12,7 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/check/counter/counter.h"
+#include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/warnings/programs/client_calls.h"
 
 namespace bruit::workbench {
@@ -106,6 +107,14 @@ class StaleCauseFinder {
         break;
     }
     return std::nullopt;
+  }
+
+  std::optional<StaleBlame> of_final_reads() const {
+    std::vector<ElementId> lost;
+    for (const IncompleteRead& read : find_incomplete_final_reads(history_)) {
+      lost.push_back(read.element);
+    }
+    return lost.empty() ? std::nullopt : of_set(lost);
   }
 
   // The node passed a stale error on to its client.
@@ -397,6 +406,8 @@ std::vector<std::string> stale_cause_of(const Engine& engine, const CheckerResul
     blame = StaleCauseFinder(engine, replies).of_history(checked.workload);
   } else if (checked.availability.validity == Validity::invalid) {
     blame = StaleCauseFinder(engine, replies).of_failed_calls();
+  } else if (checked.workload.set_full) {
+    blame = StaleCauseFinder(engine, replies).of_final_reads();
   }
   if (!blame) return {};
   const ReceivedStaleReply& reply = *blame->reply;
