@@ -84,11 +84,11 @@ TEST(Conduct, ListingAValueBeforeItsBroadcastBeganIsTold) {
   EXPECT_THAT(told(builder)[0], testing::StartsWith("n1 returned a value that was never"));
 }
 
-TEST(Conduct, ListingAValueWhoseBroadcastFailedIsFine) {
+TEST(Conduct, ListingAValueWhoseBroadcastFailedIsAPhantom) {
   HistoryBuilder builder;
   builder.broadcast(OpType::invoke, 0, 0).broadcast(OpType::fail, 0, 0);
   builder.invoke_read(1).read(1, {0});
-  EXPECT_THAT(told(builder), IsEmpty());
+  EXPECT_THAT(told(builder), ElementsAre(testing::HasSubstr("an error that rules out any effect")));
 }
 
 TEST(Conduct, AValueThatVanishesFromANodeIsToldOnceUntilItIsListedAgain) {

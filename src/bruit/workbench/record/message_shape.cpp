@@ -40,6 +40,12 @@ bool is_identifier(std::string_view word, std::string_view before) {
          word.find_first_not_of("abcdefABCDEF") == std::string_view::npos;
 }
 
+// A line of a source file follows, as in "shop_test.go:404", or the number of a test of TAP.
+bool precedes_position(std::string_view before) {
+  const std::string_view word = before.substr(before.find_last_of(" \t\"") + 1);
+  return before.ends_with("not ok ") || (word.ends_with(':') && word.find('.') < word.size());
+}
+
 class MessageShaper {
  public:
   explicit MessageShaper(std::string_view text) : text_(text) {}
@@ -102,7 +108,7 @@ class MessageShaper {
              (step > 0 || text_.substr(static_cast<std::size_t>(place + 1), 2) != ": ");
     };
     if (!std::ranges::all_of(word, is_decimal) || before.ends_with('/') || before.ends_with('#') ||
-        joins_digit(static_cast<std::ptrdiff_t>(begin) - 1, -1) ||
+        precedes_position(before) || joins_digit(static_cast<std::ptrdiff_t>(begin) - 1, -1) ||
         joins_digit(static_cast<std::ptrdiff_t>(at_), 1)) {
       return false;
     }
