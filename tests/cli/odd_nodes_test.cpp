@@ -120,9 +120,9 @@ TEST(Stderr, ThatCannotBeWrittenEndsNothing) {
   const TemporaryFolder store;
   for (const std::string closed : {" 2>&-", " 2> /dev/full"}) {
     for (const std::string flags : {"", " --json -", " --latency 100 --max-latency 10ms"}) {
-      const std::string command = program("bruit") +
-                                  " test --strategy rounds --time-limit 5 --seed 1 --store " +
-                                  store.path().string() + flags + closed + " > /dev/null";
+      std::string command = program("bruit") + " test --strategy rounds --time-limit 5 --seed 1";
+      command.append(" --store ").append(store.path().string());
+      command.append(flags).append(closed).append(" > /dev/null");
       EXPECT_EQ(WEXITSTATUS(std::system(command.c_str())), 0) << flags << closed;
     }
   }

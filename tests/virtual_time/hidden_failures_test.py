@@ -52,7 +52,7 @@ class SecondAttempts(ApplicationCase):
         check.write_text(clearing.replace("rm order;", ""))
         finding = self.hunt("--kinds", "kill", "--shrink-tests", 0, status=1).results["finding"]
         check.write_text(clearing)
-        self.assertIn("an order is lost", self.bruit("replay", finding, "--tests", 2, status=2).said)
+        self.assertRegex(self.bruit("replay", finding, "--tests", 2, status=2).said, "(?s)In a control.*order is lost")
 
     def test_a_check_that_only_needs_time_passes(self):
         self.write(load="date +%s > $BRUIT_DIR/then", check="[ $(($(date +%s) - $(cat $BRUIT_DIR/then))) -ge 30 ]")

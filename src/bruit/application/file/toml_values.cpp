@@ -226,7 +226,7 @@ std::string TextValues::value_of_reference(const toml::key& key, const toml::tab
                                   "\"${{TOKEN}}\" }}{}",
                                   is_variable ? " or { env-file = \".env\" }" : ""));
   }
-  const std::string expression = text_of(key, reference["expand"].value_or(std::string()));
+  std::string expression = text_of(key, reference["expand"].value_or(std::string()));
   const auto paths = files != nullptr ? list_of(key, *files, "{ env-file = \".env\" }")
                                       : std::vector<std::string>();
   if (files != nullptr && paths.empty()) refuse_entry(key, "names no file. Add one, such as .env");

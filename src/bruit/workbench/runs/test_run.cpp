@@ -33,6 +33,7 @@ std::unique_ptr<EventLog> packet_printer(const TestOptions& options) {
 
 std::vector<std::string> texts_of(const InvariantReport& report) {
   std::vector<std::string> texts;
+  texts.reserve(report.told.size());
   for (const Violation& violation : report.told) {
     texts.push_back(describe(violation));
   }

@@ -26,7 +26,7 @@ void FailingSource::add_line(std::string_view line) {
     text_.clear();
   } else if (text.starts_with("File \"")) {
     awaits_code_ = !is_in_library(text);
-  } else if (is_code || text.starts_with("#   `")) {
+  } else if (is_code || text.starts_with("#   `") || previous_.ends_with("a falsy value:")) {
     take(text);
   } else if (line.starts_with(">   ")) {
     marked_ = text.substr(1);
@@ -38,8 +38,6 @@ void FailingSource::add_line(std::string_view line) {
   } else if (const std::size_t bar = text.find(" | ");
              text.starts_with("> ") && text.find_first_not_of("> 0123456789") == bar + 1) {
     take(text.substr(bar + 2));
-  } else if (previous_.ends_with("evaluated to a falsy value:")) {
-    take(text);
   } else if (text == "^" && !previous_.empty() && text_.empty()) {
     take(previous_);
   }
