@@ -12,8 +12,6 @@ import tempfile
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "virtual_time"))
-
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples/applications"
 DATE = "2027-03-01"
 JOBS = len(os.sched_getaffinity(0))

@@ -73,10 +73,9 @@ own.connect(("localhost", 8125)); own.send(b"ping"); assert own.recv(9) == b"pon
         self.assertEqual(self.said_by("a"), ["MY_MODE=own", "MY_NAME=$x y", "MY_PORT=1"])
         self.assertEqual([self.said_by("b"), self.said_by("test")], [["MY_MODE=all", "MY_NAME=$x y"]] * 2)
 
-    def test_the_version_the_key_and_the_flag_choose_the_subnet(self):
-        for keys, flags, address in (({}, [], "127.1.0.2"), ({"version": 2}, [], "10.77.0.2"),
-                                     ({"subnet": "192.168.7.0/24"}, [], "192.168.7.2"),
-                                     ({"version": 2, "subnet": "127.1.0.0/16"}, [], "127.1.0.2"),
+    def test_the_key_and_the_flag_choose_the_subnet(self):
+        for keys, flags, address in (({}, [], "10.77.0.2"), ({"subnet": "192.168.7.0/24"}, [], "192.168.7.2"),
+                                     ({"subnet": "127.1.0.0/16"}, [], "127.1.0.2"),
                                      ({"subnet": "192.168.7.0/24"}, ["--subnet", "10.0.0.0/8"], "10.0.0.2")):
             with self.subTest(keys=keys, flags=flags):
                 self.write({"s": "getent ahostsv4 $(hostname) | head -n 1 | cut -d ' ' -f 1; sleep 1d"}, **keys)
@@ -84,10 +83,10 @@ own.connect(("localhost", 8125)); own.send(b"ping"); assert own.recv(9) == b"pon
                 self.assertEqual(self.said_by("s"), [address])
 
     def test_only_a_loopback_subnet_is_suspected_of_a_refusal(self):
-        for version in 1, 2:
-            self.write(version=version, check=f"{self.echo} idle:1 | grep idle")
+        for subnet in "127.1.0.0/16", "10.77.0.0/24":
+            self.write(subnet=subnet, check=f"{self.echo} idle:1 | grep idle")
             self.assertEqual("refuses an address that begins with 127" in self.run_application(status=1).said,
-                             version == 1)
+                             subnet.startswith("127"))
 
     def test_each_host_has_its_own_abstract_sockets(self):
         name = "\0" + self.top.name

@@ -35,11 +35,10 @@ class Keys(ApplicationCase):
             f'# {dots}\ncheck = """\n: "{dots}" \\""" {dots}"\\""""\n[services]\ndb = \'sleep 1d # {dots}\'\n')
         self.assertNotIn("parts", self.run_application(status=(0, 1)).said)
 
-    def test_the_new_keys_stay_valid_names_of_services_and_variables(self):
-        self.write({"files": "sleep 1d", "shell": "sleep 1d", "version": "sleep 1d"}, environment={"version": "7"},
-                   check="echo $version $BRUIT_NODES")
+    def test_the_new_keys_stay_valid_names_of_services(self):
+        self.write({"files": "sleep 1d", "shell": "sleep 1d", "version": "sleep 1d"}, check="echo $BRUIT_NODES")
         self.run_application()
-        self.assertIn("7 test files shell version", self.output())
+        self.assertIn("test files shell version", self.output())
 
 
 class Exits(ApplicationCase):
@@ -137,7 +136,7 @@ class Stops(ApplicationCase):
                              (["setup 1s"], "line 2: expected `setup TIME FAULT`")):
             self.assertRegex(self.run_application(*self.faults(*lines), status=254).said, error)
         for line, reason in ("1s stop n1", "in virtual time"), ("setup 1s kill n1", "applies only to an application"):
-            self.assertIn(reason, self.bruit("test", *self.faults(line), status=254).said)
+            self.assertIn(reason, self.bruit("test", "--strategy", "tree", *self.faults(line), status=254).said)
         self.assertIn("in virtual time", self.bruit("hunt", "--strategy", "tree", "--kinds", "stop", status=254).said)
 
 

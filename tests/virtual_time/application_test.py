@@ -84,7 +84,7 @@ class Steps(ApplicationCase):
                 run = self.run_application(*self.faults(f"{at}ns {fault}", f"{at + 10**9}ns {end}"), status=1)
                 self.assertRegex(findings_of(run, "violation")["check-failed"],
                                  rf"(?s)^The check failed after .*{moment}\.\n.*, for 1s\. "
-                                 r".*\"(put )?bee\".*store: got put ant")
+                                 r"(?![^\n]*bee).*store: got put ant")
 
     def test_connect_outlasts_a_power_cut_before_its_reply(self):
         self.write_store(load="bash -c ': <> /dev/tcp/store/7000'", check="true")
@@ -134,7 +134,7 @@ class Services(ApplicationCase):
         return [int(line) for line in self.output("worker") if line.isdigit()]
 
     def test_a_service_that_exits_restarts_after_a_second(self):
-        self.write({"worker": "date +%S; sleep 2; exit 3"}, load="sleep 9")
+        self.write({"worker": "date +%S; sleep 2; exit 3"}, load="sleep 9", service_exit="warn", dead_service="warn")
         self.assertIn("worker does not start again", findings_of(self.run_application(), "warning")["dead-service"])
         self.assertEqual(self.starts()[:4], [0, 3, 6, 9])
 
@@ -144,7 +144,8 @@ class Services(ApplicationCase):
                 ("exit 0", range(45)),
                 ("[ $(date +%S) = 19 ] && sleep 20; exit 3", [0, 1, 2, 3, 4, 5, 7, 11, 19, 40, 41, 42, 43, 44])):
             with self.subTest(command):
-                self.write({"worker": f"date +%S; {command}"}, setup="true", load="sleep 44.5")
+                self.write({"worker": f"date +%S; {command}"}, setup="true", load="sleep 44.5", service_exit="warn",
+                           dead_service="warn")
                 self.run_application()
                 self.assertEqual(self.starts()[:len(expected)], list(expected))
 
@@ -296,7 +297,7 @@ class Files(ApplicationCase):
                 ('[environment]\nBRUIT_DIR = "x"', "line 2: `BRUIT_DIR` is a variable that bruit sets"),
                 ('[environment]\nload = "x"', "line 2: `load` stands below .environment."),
                 (start + 'db = "a"\nload = "b"', "line 4: `load` stands below .services.*Move"),
-                (start + 'db = { image = "redis" }', "line 3: `db` has an image, .*Write version = 2"),
+                ('files = "shared"\n' + start + 'db = { image = "./a.tar" }', "line 4: `db` has an image, .*Remove"),
                 (start + 'db = { command = "a", replica = 2 }', "line 3: `replica` .*Did you mean `replicas`"),
                 (start + 'db = { command = "a", replicas = "2" }', "line 3: `replicas` must be a whole number"),
                 (start + 'db = { command = "a", restart = "no" }', "line 3: `restart` must be true or false"),

@@ -111,7 +111,6 @@ class Runs(ImageCase):
             secrets: {password: {file: ./password}}
             """))
         self.put("engine", '#!/bin/sh\nif [ $2 = save ]; then cat image.tar; else printf %064d 0; fi').chmod(0o755)
-        (self.directory / "bruit.toml").unlink()
         self.assertEqual(self.run_program("init", "--images").returncode, 0)
         self.bruit("test", variables={"CONTAINER_ENGINE": "./engine"})
         self.assertEqual(self.said_by("test"), ["secret", "word"] * 2)

@@ -72,10 +72,11 @@ class Locks(OrdinaryCase):
                            "{node}")
         self.assertEqual((run.obstacles, run.results["waited-in-real-time"]), ([], 0))
 
-    def test_a_lock_in_the_project_is_still_reported(self):
+    def test_a_lock_in_the_project_is_reported_only_among_real_files(self):
         self.need("flock")
-        self.assertEqual(self.serve("{ flock lock sleep 3 & } && sleep 1 && flock lock true").obstacles,
-                         ["n0 waited for a file lock"])
+        for flags, obstacles in ([], []), (["--shared-files"], ["n0 waited for a file lock"]):
+            run = self.serve("{ flock lock sleep 3 & } && sleep 1 && flock lock true", flags=flags)
+            self.assertEqual(run.obstacles, obstacles)
 
 
 class CpuTimers(OrdinaryCase):
@@ -100,7 +101,7 @@ class Caches(OrdinaryCase):
         """The server writes and reads each file, and lists its directory."""
         uses = (f"mkdir -p $(dirname {path}) && echo text > {path} && cat {path} && ls $(dirname {path})"
                 for path in paths)
-        shared = self.serve(" && ".join(uses)).results["shared-files"]
+        shared = self.serve(" && ".join(uses), flags=["--shared-files"]).results["shared-files"]
         return [os.path.relpath(path, self.directory.resolve()) for path in shared]
 
     def mark(self, path, text=TAG):
@@ -129,6 +130,6 @@ class Caches(OrdinaryCase):
             self.skipTest("pytest is not installed")
         (self.directory / "test_nothing.py").write_text("def test_nothing():\n    pass\n")
         for _ in "creates its cache", "uses it":
-            run = self.serve(f"{shlex.quote(sys.executable)} -m pytest -q test_nothing.py")
+            run = self.serve(f"{shlex.quote(sys.executable)} -m pytest -q test_nothing.py", flags=["--shared-files"])
             self.assertIn("1 passed", self.server_log()[-1])
             self.assertEqual((run.results["shared-files"], run.obstacles), ([], []))

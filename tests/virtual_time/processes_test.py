@@ -28,7 +28,7 @@ class Pipes(LinuxCase):
         self.assertEqual((self.said_by("s").count("hello"), run.obstacles), (2, []))
 
     def test_one_among_real_files_works_and_is_reported(self):
-        self.write(version=2, load=MEETING)
+        self.write(files="shared", load=MEETING)
         run = self.run_application()
         self.assertEqual(self.said_by("test"), ["hello"])
         self.assertIn("test used a named pipe", run.obstacles)

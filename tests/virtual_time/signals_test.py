@@ -46,7 +46,8 @@ class Signals(ApplicationCase):
         self.assertIn(f"note: n0 {NOTE}", run.said)
 
     def test_a_host_cannot_reach_another_by_its_real_id(self):
-        self.write({"api": "ls /proc/$$/task > real.pid; exec sleep 1d"}, load=f"{INTRUDER} $(cat real.pid) kill")
+        self.write({"api": "ls /proc/$$/task > out/pid; exec sleep 1d"}, load=f"{INTRUDER} $(cat out/pid) kill",
+                   shared=["out"])
         run = self.run_application()
         self.assertIn("kill ESRCH", self.output())
         self.assertIn(f"note: test {NOTE}", run.said)

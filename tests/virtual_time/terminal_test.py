@@ -101,14 +101,13 @@ class Terminal(Case):
             keys = re.search("the keys are (.*)", self.piped("test", "--app", ".").stdout)[1].split(", ")
             self.assertEqual(set(keys) - described, set())
 
-    def test_only_a_new_store_ignores_itself(self):
-        (self.directory / "old").mkdir()
-        for store in "new", "old":
+    def test_a_new_or_empty_store_ignores_itself(self):
+        (self.directory / "empty").mkdir()
+        for store in "new", "empty":
             self.piped("test", "--strategy", "rounds", "--time-limit", "1", "--no-report", "--store", store)
         self.piped(*"hunt --strategy flood --seed 1 --tests 10 --kinds cut --shrink-tests 0 --store found".split())
-        for store in "new", "found":
+        for store in "new", "empty", "found":
             self.assertIn("*", (self.directory / store / ".gitignore").read_text().splitlines())
-        self.assertFalse((self.directory / "old/.gitignore").exists())
 
 
 class Doctor(Case):
