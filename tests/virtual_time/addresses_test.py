@@ -54,7 +54,7 @@ class Ipv6(LinuxCase):
         self.assertEqual(said, ["::ffff:10.77.0.1"] * 2)
 
     def test_a_failure_for_want_of_ipv6_between_hosts_is_explained(self):
-        self.write({"web": f"{self.server} only"}, version=2, load=f"{self.client} web || {self.client} fd00::2")
+        self.write({"web": f"{self.server} only"}, load=f"{self.client} web || {self.client} fd00::2")
         run = self.run_application(status=1)
         self.assertRegex(run.said, r"(?s)port 8000 of web.*only\s+over\s+IPv4")
         self.assertIn("test could not use an IPv6 address other than ::1", notes_of(run))
@@ -73,14 +73,14 @@ class Names(LinuxCase):
                                 "0 " + b"\4api0\0".hex(), "3"])
 
     def test_only_an_unknown_name_gets_the_hint(self):
-        self.write(version=2, load=f"{self.resolver} idle,1 idle,28 9.9.9.10.in-addr.arpa,12 db,1,tcp; false")
+        self.write(load=f"{self.resolver} idle,1 idle,28 9.9.9.10.in-addr.arpa,12 db,1,tcp; false")
         self.assertIn("The name db did not resolve", self.run_application(status=1).said)
 
     def test_a_query_to_another_address_names_the_right_one(self):
         for address, words in (("127.0.0.1", r"no\s+name\s+server.\s+Use\s+127.0.0.11"),
                                ("192.0.2.1", r"port 53 of 192.0.2.1.\s+The\s+name\s+server")):
             self.put("other.py", RESOLVER.replace('open("/etc/resolv.conf").read().split()[1]', repr(address)))
-            self.write(version=2, load=self.resolver.replace("script.py", "other.py idle,1"))
+            self.write(load=self.resolver.replace("script.py", "other.py idle,1"))
             self.assertRegex(self.run_application(status=1).said, words)
 
 

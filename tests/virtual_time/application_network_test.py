@@ -58,7 +58,7 @@ own.connect(("localhost", 8125)); own.send(b"ping"); assert own.recv(9) == b"pon
 
     def test_aliases_resolve_and_replicas_share_them(self):
         self.write({"db": {"command": f"{self.echo} serve 1234", "aliases": ["db.example.com", "primary"]},
-                    "api": {"command": "sleep 1d", "replicas": 2, "aliases": ["api"]}}, version=2,
+                    "api": {"command": "sleep 1d", "replicas": 2, "aliases": ["api"]}},
                    load=f"{self.echo} db.example.com:1234 PRIMARY:1234; "
                         "getent ahostsv4 api | cut -d ' ' -f 1 | sort -u")
         self.run_application()
@@ -115,8 +115,7 @@ print(inbox.recv(9).decode(), inbox.recv(9).decode(), flush=True)""")
         self.assertEqual((run.obstacles, notes_of(run)), ([], ""))
 
     def test_run_has_the_directories_of_the_machine_without_their_files(self):
-        self.write({"s": "find /run -mindepth 1 -regex '/run/bruit\\(-output\\)?' -prune -o -print; sleep 1d"},
-                   version=2)
+        self.write({"s": "find /run -mindepth 1 -regex '/run/bruit\\(-output\\)?' -prune -o -print; sleep 1d"})
         self.run_application()
         real = {str(path) for path in Path("/run").iterdir() if path.is_dir() and not path.is_symlink()}
         real -= {"/run/bruit", "/run/bruit-output"}  # The host has its own files there.

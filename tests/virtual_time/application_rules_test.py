@@ -46,14 +46,14 @@ class Exits(ApplicationCase):
 
     def test_an_exit_is_expected_only_during_setup(self):
         for setup, status in ("sleep 4", 0), ("true", 1):
-            self.write({"api": f"[ $(date +%S) = 00 ] || sleep 1d; {self.dying}"}, version=2, setup=setup,
+            self.write({"api": f"[ $(date +%S) = 00 ] || sleep 1d; {self.dying}"}, setup=setup,
                        load="sleep 4")
             self.assertEqual("exit number 02" in self.run_application(status=status).said, status == 1)
 
     def test_a_service_that_never_starts_again_is_dead_although_the_check_passes(self):
         for start, status in ("mkdir $BRUIT_DIR/lock", 1), ("[ $(date +%S) -lt 1 -o $(date +%S) -gt 30 ]", 0):
             with self.subTest(start):
-                self.write({"worker": {"command": f"{start} && sleep 1d", "restart": True}}, version=2, setup="true")
+                self.write({"worker": {"command": f"{start} && sleep 1d", "restart": True}}, setup="true")
                 run = self.run_application(*self.faults("1s kill worker", "2s restart worker"), status=status)
                 self.assertEqual(list(findings_of(run, "violation")), ["dead-service"] * status)
 
@@ -65,7 +65,7 @@ class Exits(ApplicationCase):
                                  r"(?s)db does not start: it exited 5 times in a row.*\n    bad configuration")
 
     def test_without_a_setup_the_load_waits_for_a_service_that_fails_at_first(self):
-        self.write({"db": "[ $(date +%S) = 03 ] && sleep 1d"}, version=2, load="date +%S")
+        self.write({"db": "[ $(date +%S) = 03 ] && sleep 1d"}, load="date +%S")
         self.run_application()
         self.assertIn("04", self.output())
 
@@ -96,7 +96,7 @@ class Stops(ApplicationCase):
 
     def test_a_restart_waits_until_every_process_has_shut_down(self):
         (self.directory / "api.sh").write_text("trap 'sleep 3; date +%S:saved; exit 1' TERM\nsleep 1d & wait\n")
-        self.write({"api": "date +%S; sh api.sh; echo the shell goes on"}, version=2, setup="true")
+        self.write({"api": "date +%S; sh api.sh; echo the shell goes on"}, setup="true")
         run = self.run_application(*self.faults("1s stop api", "1.1s restart api"), "--check-repeat")
         self.assertEqual((self.seconds(), run.obstacles), (["00", "04:saved", "04"], []))
         self.assertEqual(findings_of(run, "note"), {})

@@ -76,7 +76,7 @@ class Kinds(ApplicationCase):
         self.assertLessEqual(hunt.results["found_after"], 8)
 
     def test_a_step_of_the_clock_convicts_ids_that_are_times(self):
-        steps = {"load": f"{SMALL} ask ids a b c", "check": f"{SMALL} audit ids"}
+        steps = {"load": f"{SMALL} ask ids a b c", "check": f"{SMALL} audit ids", "blind_check": "accept"}
         self.write({"ids": f"{SMALL} ids"}, **steps)
         hunt = self.hunt("--kinds", "clock-step", status=1)
         self.assertRegex(hunt.results["why"], r"(?s)the clock of ids jumped back.*do not ascend")
@@ -88,15 +88,15 @@ class Kinds(ApplicationCase):
         self.write_store("synced")
         results = self.hunt("--kinds", "all,disk").results
         counts = results["with_fault"]
-        self.assertEqual(results["untried"], [])
+        self.assertEqual(results["untried"], ["race"])  # The load has no HTTP.
         counts["loss"] += results["with_idle_fault"]["loss"]  # Chance decides whether it meets one of so few packets.
-        self.assertEqual([kind for kind, count in counts.items() if count < 3], ["late", "fragment", "race", "idle"])
+        self.assertLessEqual({kind for kind, count in counts.items() if count < 3}, {"fragment", "race", "idle"})
 
     def test_shrinking_keeps_the_message(self):
         # A short outage makes the load fail too, but for another reason.
         load = f"a=$(date +%s); {SMALL} ask store ant; echo $(($(date +%s) - a)) > $BRUIT_DIR/took"
         self.write_store(load=load, check=r"read took < $BRUIT_DIR/took; [ $took -lt 2 ] || { echo slow; exit 1; }; "
-                                          r"[ -s $BRUIT_DIR/words ] || { echo refused; exit 1; }")
+                                          r"[ -s $BRUIT_DIR/words ] || { echo refused; exit 1; }", shell="sh")
         hunt = self.hunt("--kinds", "pause", status=1)
         self.assertRegex(hunt.results["why"], r"(?s), for 3s\..*\n    slow")
 

@@ -9,7 +9,7 @@ FRAGILE = f"{PYTHON} {shlex.quote(str(NODES / 'fragile_stores.py'))}"
 
 
 def steady_load(host, count):
-    return f"for word in $(seq {count}); do {SMALL} ask {host} w$word; sleep 0.2; done"
+    return f"for word in $(seq {count}); do {SMALL} ask {host} w$word || true; sleep 0.2; done"
 
 
 class StageCase(ApplicationCase):
@@ -90,7 +90,7 @@ class Again(StageCase):
 class Summary(StageCase):
     def test_a_clean_search_names_its_stages_and_the_other_kinds(self):
         self.write_store("synced")
-        said = self.hunt("--tests", 10).said
+        said = self.hunt("--kinds", "kill,stop,pause,cut", "--tests", 10).said
         self.assertRegex(said, r"The load failed in \d+ tests, as it may under faults.*\n  \d+ times?: ")
         self.assertRegex(said,
                          r"ended within its first round.*\nFinished: the long outages \(\d tests\).*\n"

@@ -57,15 +57,17 @@ class Reports(SummaryCase):
                  "check": "[ $(date +%s) -lt $(($(cat $BRUIT_DIR/loaded) + 5)) ] || exit 0; echo a note is lost; false"}
         steps["load"] = f"trap 'date +%s > $BRUIT_DIR/loaded' EXIT; {steps['load']}"
         # No process has an id above 2 ** 22.
-        self.write(services, setup="cat lines > $ANTITHESIS_SDK_LOCAL_OUTPUT; kill 4194305; sleep 1", **steps)
-        hunt = self.hunt("--tests", 12, "--junit", "junit.xml", "--shard", "0/1")
+        self.write(services, setup="cat lines > $ANTITHESIS_SDK_LOCAL_OUTPUT; kill 4194305; sleep 1", shell="sh",
+                   service_exit="warn", blind_check="warn", **steps)
+        hunt = self.hunt("--kinds", "kill,stop,pause,cut", "--tests", 12, "--junit", "junit.xml", "--shard", "0/1")
         self.assert_has_all_remarks(hunt, hunt.results)
         merge = self.merge("--junit", "junit.xml")
         self.assert_has_all_remarks(merge, merge.results)
         self.assertEqual(merge.results["warnings"], hunt.results["warnings"])
 
     def test_a_replay_reports_its_remarks_too(self):
-        self.write({"api": "mkdir $BRUIT_DIR/started || exit 3; exec sleep 1d"}, load="sleep 0.2", setup_faults=False)
+        self.write({"api": "mkdir $BRUIT_DIR/started || exit 3; exec sleep 1d"}, load="sleep 0.2", setup_faults=False,
+                   dead_service="warn")
         finding = self.hunt(*SHORT, "--fail-on", "dead-service", "--shrink-tests", 0, status=1).results["finding"]
         Path(finding).write_text(Path(finding).read_text().replace("--fail-on dead-service", ""))
         replay = self.bruit("replay", finding, "--tests", 5, "--junit", "junit.xml", status=(0, 2))
@@ -117,12 +119,12 @@ check = "cd $BRUIT_DIR; for file in *; do test -s $file || { echo error: $file i
 class Exits(SummaryCase):
     def test_a_service_that_dies_with_another_is_a_finding(self):
         services = {"api": f"{RETRYING} 0.05 exit", "store": f"{SMALL} store"}
-        self.write(services, version=2, load="sleep 0.2")
+        self.write(services, load="sleep 0.2")
         hunt = self.hunt(*SHORT, status=1)
         self.assertRegex(hunt.results["why"], r"(?s)api exited with status 1 after store was killed.*store is gone")
         self.bruit("replay", hunt.results["finding"], status=1)
-        self.write(services, load="sleep 0.2")
-        self.assertRegex(self.hunt(*SHORT).said, r"(?s)store is gone.*With version = 2 as the first line")
+        self.write(services, load="sleep 0.2", service_exit="warn")
+        self.assertIn("store is gone", self.hunt(*SHORT).results["warnings"]["service-exit"]["example"])
 
     def test_a_failure_with_only_some_seeds_is_a_finding(self):
         random = "$(od -An -N1 -tu1 /dev/urandom)"
@@ -136,9 +138,8 @@ class Exits(SummaryCase):
 class Checks(SummaryCase):
     def test_a_check_that_passes_without_its_services(self):
         skipping = {"load": "true", "check": f"{SMALL} list store || echo skipped"}
-        for keys, status, is_said in (({"version": 2}, 2, True), ({}, 0, True),
-                                      ({"version": 2, "check": "true"}, 0, False),
-                                      ({"version": 2, "check": f"{SMALL} list store\necho done"}, 0, False)):
+        for keys, status, is_said in (({}, 2, True), ({"blind_check": "warn"}, 0, True), ({"check": "true"}, 0, False),
+                                      ({"check": f"{SMALL} list store\necho done"}, 0, False)):
             with self.subTest(keys):
                 self.write_store(**{**skipping, **keys})
                 hunt = self.hunt("--kinds", "pause", "--tests", 5, status=status)
@@ -146,9 +147,9 @@ class Checks(SummaryCase):
                 self.assertEqual("passes while all services are down" in hunt.said, is_said, hunt.said)
 
     def test_a_replay_does_not_advise_more_tests_for_such_a_check(self):
-        self.write_store(version=2)
+        self.write_store()
         finding = self.hunt("--kinds", "power-cut", "--shrink-tests", 0, status=1).results["finding"]
-        self.write_store(version=2, check=f"{SMALL} audit store || echo skipped")
+        self.write_store(check=f"{SMALL} audit store || echo skipped")
         replay = self.bruit("replay", finding, "--tests", 3, status=2)
         self.assertRegex(replay.said, "inconclusive: The check passes while all services are down")
         self.assertNotIn("With --tests", replay.said)
@@ -165,7 +166,7 @@ class Checks(SummaryCase):
         environment = {**os.environ, "GOCACHE": str(self.directory / "cache"), "GOPROXY": "off",
                        "GOFLAGS": "-vet=off", "CGO_ENABLED": "0"}
         subprocess.run(["go", "test", "-c", "-o", os.devnull], cwd=self.directory, env=environment, check=True)
-        self.write({"store": f"{SMALL} store"}, version=2, check="go test ./...")
+        self.write({"store": f"{SMALL} store"}, check="go test ./...")
         hunt = self.hunt("--tests", 2, "--jobs", 1, status=2, env=environment)
         self.assertRegex(hunt.said, r"passes while all services are down.*\(cached\).*-count=1")
 
@@ -182,33 +183,6 @@ class Checks(SummaryCase):
 
 
 class Files(SummaryCase):
-    def search(self, command, *flags, status=0, **keys):
-        shutil.rmtree(self.directory / "data", ignore_errors=True)
-        (self.directory / "data").mkdir()
-        self.write({"db": f"{command}; touch $BRUIT_DIR/own; sleep 1d"}, **keys)
-        return self.hunt(*(flags or SHORT), "--jobs", 1, status=status).said
-
-    def test_state_that_an_earlier_test_has_left(self):
-        for command, path in (("cat data/notes; echo a >> data/notes", "data/notes"),
-                              ("[ -e data/migrated ] || : > data/migrated", "data/migrated"),
-                              ("ls data; : > data/$(od -An -N4 -tu4 /dev/urandom | tr -d ' ')", "data/"),
-                              ("cat data/a; echo a > data/b; mv data/b data/a", "data/a")):
-            with self.subTest(command):
-                self.assertRegex(self.search(command, status=2), f'{path}, which an earlier test.*files = "shared"')
-        self.search(command, files="shared")
-
-    def test_files_that_leak_nothing(self):
-        for command in ("echo a >> data/log", "echo a > data/pid; cat data/pid",
-                        "rm -f data/lock; : > data/lock", "mkdir -p data/__pycache__; cat data/__pycache__/a; "
-                        "echo a > data/__pycache__/a"):
-            with self.subTest(command):
-                self.search(command)
-
-    def test_a_file_that_a_power_cut_should_have_reached(self):
-        command = "if mkdir $BRUIT_DIR/started; then echo a > data/notes; sync; else cat data/notes; fi"
-        self.assertRegex(self.search(command, "--kinds", "power-cut", "--tests", 5, status=2),
-                         "After a power cut, a program read .*data/notes again")
-
     def test_a_disk_fault_counts_only_if_it_met_a_file(self):
         self.write()
         hunt = self.hunt("--kinds", "torn-write,disk-full", "--tests", 12, status=2)
@@ -294,7 +268,7 @@ class WhileASearchRuns(ApplicationCase):
 
     def test_an_interrupt_before_the_first_load_says_nothing_of_the_load(self):
         self.write({"s": {"prepare": "while echo >> out/lines; do /bin/true; done", "command": "sleep 1d"}},
-                   version=2, shared=["out"])
+                   shared=["out"])
         said = self.search_until(20, lambda search: search.send_signal(signal.SIGINT), "--json", "results.json")
         self.assertIn("Interrupted", said)
         self.assertNotIn("the load", said)

@@ -7,7 +7,7 @@ from command_test import CommandCase
 
 class Controls(ApplicationCase):
     def test_a_token_that_expires_is_not_the_fault_of_a_kill(self):
-        self.write(version=2, blind_check="accept", setup="date +%s > $BRUIT_DIR/token", load="sleep 1",
+        self.write(blind_check="accept", setup="date +%s > $BRUIT_DIR/token", load="sleep 1",
                    check="[ $(($(date +%s) - $(cat $BRUIT_DIR/token))) -lt 20 ] || { echo expired; exit 1; }")
         hunt = self.hunt(status=1)
         self.assertEqual(hunt.results["faults"], 0)

@@ -35,7 +35,7 @@ class SecondAttempts(ApplicationCase):
             "cd $BRUIT_DIR; [ -e order ] || exit 0; rm order; bash -c ': < /dev/tcp/api/80' || "
             "{ echo an order is lost; exit 1; }")
         (self.directory / "pool.py").write_text(POOL)
-        self.write({"api": f"mkdir $BRUIT_DIR/started || sleep 1d; exec {PYTHON} pool.py 200"}, version=2,
+        self.write({"api": f"mkdir $BRUIT_DIR/started || sleep 1d; exec {PYTHON} pool.py 200"},
                    setup_faults=False, load="touch $BRUIT_DIR/order; sleep 1", check="sh check.sh")
 
     def test_a_check_that_clears_its_data_makes_a_test_and_a_search_inconclusive(self):

@@ -99,9 +99,10 @@ class Containers(ImageCase):
         self.assertEqual({path.name: text for path, text in after.items() if before.get(path) != text},
                          {"new": b"real\n", "old": b"real\n"})
         self.assertEqual(notes_of(run), "")
-        kept = self.directory / "store/latest/node-folders/s.written/root"
+        kept = self.directory / "store/latest/node-folders/s.written"
         self.assertEqual(sorted(str(path.relative_to(kept)) for path in kept.rglob("*") if path.is_file()),
-                         ["app/modules/new", "app/source", "etc/real/one"])
+                         ["changed.txt", "root/app/modules/new"])
+        self.assertEqual((kept / "changed.txt").read_text().split(), ["/app/source", "/etc/real/one"])
 
     def test_a_job_fills_a_volume_for_a_service_with_a_health_check(self):
         self.make_image({"static/built": "built\n", "www/default": "default\n"},
@@ -192,7 +193,7 @@ class Containers(ImageCase):
         self.assertRegex(self.refusal(**self.without_namespaces()),
                          "images cannot run here, because the system refuses namespaces.* seccomp=unconfined.*AppArmor")
         ended = self.run_program("test", "--app", ".", "--prepared-files", "of-search", **self.without_namespaces())
-        self.assertEqual((ended.returncode, "Images cannot run here" in ended.stderr), (255, True), ended.stderr)
+        self.assertEqual((ended.returncode, "private files are unavailable" in ended.stderr), (254, True), ended.stderr)
         self.assertFalse((self.directory / "real").exists())
 
 
@@ -279,7 +280,7 @@ class Keys(ImageCase):
         image = {"image": "./image.tar"}
         for services, keys, said in [({"s": image}, {"files": "shared"}, "has an image, which needs private files"),
                                      ({"s": {"command": "x", "user": "app"}}, {}, "Add `image`, or remove it"),
-                                     (None, {"steps": {"user": "app"}}, "`steps` has no `image`"),
+                                     (None, {"steps": {"user": "app"}}, "`user` is a key of steps with an image"),
                                      (None, {"steps": {**image, "command": "x"}}, "is not a key of `steps`"),
                                      ({"steps": image}, {}, r"Write its table as \[steps\]")]:
             self.write(services, **keys)

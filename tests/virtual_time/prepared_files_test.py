@@ -9,7 +9,7 @@ LIST = "find . -mindepth 1 -printf '%p %y %m %l\\n' | sort"
 class PreparedFiles(ProjectCase):
     def write_service(self, prepare, command, replicas=None, **keys):
         service = {"prepare": prepare, "command": command + STAY} | ({"replicas": replicas} if replicas else {})
-        self.write({"s": service}, **{"version": 2, **keys})
+        self.write({"s": service}, **keys)
 
     def test_a_host_starts_with_the_files_and_no_power_cut_undoes_them(self):
         self.write_service("cd $BRUIT_DIR; mkdir -p d/e; echo $BRUIT_NODE > d/file; ln -s d/file link; mkfifo pipe; "
@@ -58,7 +58,7 @@ class PreparedFiles(ProjectCase):
 
     def test_it_is_refused_outside_the_table_of_a_service(self):
         for services, keys in ({"prepare": "true"}, {}), (None, {"prepare": "true"}):
-            self.write(services, version=2, **keys)
+            self.write(services, **keys)
             self.assertIn("`prepare` is a key of a service", self.run_application(status=254).said)
 
     def test_a_failure_names_the_service_and_quotes_its_output(self):

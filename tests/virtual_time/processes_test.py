@@ -23,7 +23,7 @@ class Pipes(LinuxCase):
 
     def test_the_private_files_of_a_service_can_have_one_across_a_power_cut(self):
         self.write({"s": "mkfifo kept; sync; cat kept & sleep 1; echo hello > kept; cat kept"},
-                   version=2, load="sleep 5")
+                   load="sleep 5")
         run = self.run_application(*self.faults("2s power-cut s", "3s restart s"))
         self.assertEqual((self.said_by("s").count("hello"), run.obstacles), (2, []))
 
@@ -66,8 +66,7 @@ def ignore_and_block_signals():
 
 class Signals(LinuxCase):
     def test_a_host_inherits_no_ignored_or_blocked_signal(self):
-        self.write(version=2,
-                   load="grep -E 'Sig(Ign|Blk)' /proc/self/status; sh -c 'kill -HUP $$; echo survived' || true")
+        self.write(load="grep -E 'Sig(Ign|Blk)' /proc/self/status; sh -c 'kill -HUP $$; echo survived' || true")
         usual = self.run_application().results["trace-hash"]
         run = self.bruit("test", "--app", ".", "--seed", 1, "--date", DATE, preexec_fn=ignore_and_block_signals)
         self.assertEqual(self.said_by("test"), [f"SigBlk:\t{0:016}", f"SigIgn:\t{0:016}", "Hangup"])

@@ -12,7 +12,7 @@ KINDS = ["--kinds", "late,race,idle,fragment"]
 
 class RaceCase(ApplicationCase):
     def write_racy(self, load, check=f"{CALL} GET /users", **keys):
-        self.write({"api": f"{RACY} api", "store": f"{RACY} store"}, version=2, setup=f"{CALL} GET /users", load=load,
+        self.write({"api": f"{RACY} api", "store": f"{RACY} store"}, setup=f"{CALL} GET /users", load=load,
                    check=check, **keys)
 
 

@@ -18,7 +18,7 @@ class WarmCase(ProjectCase):
         super().setUp()
         if IS_ARM64:
             self.skipTest("arm64 has no warm starts")
-        self.write(version=2)
+        self.write()
         self.skip_unless_repeatable(self.run_application().results)
         self.starts = self.top / "starts"
         self.starts.touch()

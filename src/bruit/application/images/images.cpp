@@ -127,7 +127,8 @@ std::optional<std::string> obstacle_to_images(const std::string& project) {
   return fmt::format(
       "{}. They need mount namespaces, and for an ordinary user Linux 6.6. In Docker, add "
       "--security-opt seccomp=unconfined --security-opt apparmor=unconfined. On Ubuntu, load "
-      "bruit's AppArmor profile. See \"Where images run\" in docs/workbench/images.md",
+      "bruit's AppArmor profile. See \"Private files in CI\" in "
+      "docs/workbench/continuous-integration.md",
       workbench::fit_to_show(*obstacle));
 }
 
