@@ -83,9 +83,6 @@ class ImageCase(ProjectCase):
         variables = {"CONTAINER_ENGINE": "false", **(variables or {})}
         return super().run_program(*arguments, variables=variables, **options)
 
-    def write(self, services=None, **keys):
-        super().write(services, **{"version": 2, **keys})
-
     def save(self, members, name="image.tar"):
         (self.directory / name).write_bytes(tar_of(members))
 

@@ -14,12 +14,7 @@ def after(*names):
     return {"depends-on": names}
 
 
-class StartCase(ProjectCase):
-    def write(self, services=None, **keys):
-        super().write(services, **{"version": 2, **keys})
-
-
-class Order(StartCase):
+class Order(ProjectCase):
     def write_chain(self):
         self.write({"api": {"command": SECOND + STAY, **after("migrate")},
                     "db": {"command": f"sleep 7.5; touch $BRUIT_DIR/up{STAY}", "healthcheck": "test -e $BRUIT_DIR/up",
@@ -91,7 +86,7 @@ class Order(StartCase):
         self.assertIn("needs private files", self.run_application(status=254).said)
 
 
-class Volumes(StartCase):
+class Volumes(ProjectCase):
     def test_hosts_share_a_volume_that_begins_as_prepare_has_left_it(self):
         self.put("data/real", "mine")
         top = f"/{self.top.name}"

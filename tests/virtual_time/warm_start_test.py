@@ -23,9 +23,6 @@ class WarmCase(ProjectCase):
         self.starts = self.top / "starts"
         self.starts.touch()
 
-    def write(self, services=None, **keys):
-        super().write(services, **{"version": 2, **keys})
-
     def run_warm(self, *flags):
         """Returns the trace hash, the output of the service, and the files that it has used."""
         return self.observe(self.run_application("--no-report", "--warm-starts", self.starts, *flags))

@@ -204,16 +204,17 @@ TEST_F(StoreTest, LeavesNothingBehindWhenTheWriterThrows) {
 TEST_F(StoreTest, SaysWhatCannotBeWrittenAndWhy) {
   std::ofstream(root().string()) << "a file";
   EXPECT_EQ(error_of([&] { Store::create(root(), "broadcast", start); }),
-            "cannot create the directory " + (root() / "broadcast").string() + ": Not a directory");
+            "cannot create the directory " + root().string() + ": Not a directory");
   EXPECT_EQ(error_of([&] { Store::create("/proc/nowhere", "broadcast", start); }),
             "cannot create the directory /proc/nowhere: No such file or directory");
 }
 
 TEST_F(StoreTest, SaysThatAFolderStandsWhereTheLinkShouldBe) {
+  make_store(root());
   fs::create_directories(root() / "current");
   EXPECT_EQ(error_of([&] { Store::create(root(), "broadcast", start); }),
             "cannot create the link " + (root() / "current").string() + ": Is a directory");
-  EXPECT_EQ(names_in(root()), (std::set<std::string>{"broadcast", "current"}));
+  EXPECT_EQ(names_in(root()), (std::set<std::string>{".gitignore", "broadcast", "current"}));
 }
 
 TEST_F(StoreTest, TakesTheNextMillisecondWhereAFileHasTheName) {

@@ -137,10 +137,10 @@ TEST(ApplicationSteps, ALongWaitSaysWhetherTheCheckPassesLater) {
 }
 
 TEST(ApplicationSteps, ACheckThatPassesWithoutItsServicesCountsAsTheFileSays) {
-  for (const auto& [keys, severity] : {std::pair("version = 2", Severity::doubt),
-                                       {"", Severity::warning},
+  for (const auto& [keys, severity] : {std::pair("", Severity::doubt),
+                                       {"blind-check = 'warn'", Severity::warning},
                                        {"blind-check = 'refuse'", Severity::doubt},
-                                       {"version = 2\nblind-check = 'accept'", Severity::note}}) {
+                                       {"blind-check = 'accept'", Severity::note}}) {
     Judged test{.keys = keys, .flags = {.checks_without_services = true}};
     EXPECT_THAT(test.all(severity), ElementsAre(Pair("blind-check", HasSubstr("passes")))) << keys;
     test.fail_check("refused");

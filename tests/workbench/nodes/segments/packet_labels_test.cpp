@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/basics/text_shapes.h"
+
 namespace bruit::workbench::packet_labels_test {
 namespace {
 
@@ -70,12 +72,12 @@ const std::vector<std::string> redis_talk{
 TEST(PacketLabels, HttpHasItsRequestLineAndItsStatus) {
   EXPECT_EQ(labels_of({"POST /a?b HTTP/1.1\r\nHost: x\r\n\r\n", "{\"body\": 1}",
                        "<HTTP/1.1 409 Conflict\r\n\r\n"}),
-            (Labels{"POST /a?b", "", "409 Conflict"}));
+            (Labels{"POST /a", "", "409 Conflict"}));
 }
 
 TEST(PacketLabels, PostgresqlHasItsStatementsAlsoIfTheyWerePreparedEarlier) {
   EXPECT_EQ(labels_of(postgresql_talk), (Labels{"startup", "BEGIN", "SELECT $1", "SELECT $1",
-                                                "SELECT $1", "SELECT 1", "NOTICE: it exists"}));
+                                                "SELECT $1", "SELECT 1", "NOTICE"}));
 }
 
 TEST(PacketLabels, MysqlHasItsStatementsAndErrors) {
@@ -86,6 +88,46 @@ TEST(PacketLabels, MysqlHasItsStatementsAndErrors) {
 
 TEST(PacketLabels, RedisHasItsCommandsWithTheirKeysAndWithoutPasswords) {
   EXPECT_EQ(labels_of(redis_talk), (Labels{"AUTH", "MULTI; SET k", "EVALSHA jobs", "OK", "nil"}));
+}
+
+TEST(PacketLabels, HttpHasNoQueryUserOrLongIdentifier) {
+  const auto label_of = [](const std::string& target) {
+    return labels_of({"GET " + target + " HTTP/1.1\r\n\r\n"}).front();
+  };
+  EXPECT_EQ(label_of("/a;key=secret"), "GET /a");
+  EXPECT_EQ(label_of("http://me:secret@api/a#secret"), "GET /a");
+  EXPECT_EQ(label_of("/hooks/0a1b2c3d4e5f6a7b8c9d/7"), "GET /hooks/.../7");
+}
+
+TEST(PacketLabels, StatementsHaveNoLiteralsOrComments) {
+  const auto of_postgresql = [](const std::string& sql) {
+    return labels_of({postgresql_talk.front(), postgresql('Q', sql + '\0')}).back();
+  };
+  EXPECT_EQ(of_postgresql("SELECT a1 FROM t WHERE b = 'it''s' OR c = 42 /* secret */"),
+            "SELECT a1 FROM t WHERE b = ? OR c = ?");
+  EXPECT_EQ(of_postgresql("SELECT $x$secret$x$, E'a\\'secret', $1 -- secret"), "SELECT ?, E?, $1");
+  EXPECT_EQ(of_postgresql("ALTER USER me PASSWORD 'cut off"), "ALTER USER me PASSWORD ?");
+  EXPECT_EQ(labels_of({mysql_talk.front(), mysql(0, "\x03SET a = \"secret\", b = 'a\\'secret'")}),
+            (Labels{"greeting", "SET a = ?, b = ?"}));
+}
+
+TEST(PacketLabels, RepliesHaveNoValues) {
+  EXPECT_EQ(labels_of({redis_talk.front(), "<$6\r\nsecret\r\n", "<-ERR unknown 'secret'\r\n",
+                       "<*2\r\n$6\r\nsecret\r\n$1\r\na\r\n"}),
+            (Labels{"AUTH", "a value", "ERR", "a list of 2"}));
+  EXPECT_EQ(labels_of({mysql_talk.front(),
+                       "<" + mysql(1, "\xff\1\2#23000Duplicate entry 'secret' for key")}),
+            (Labels{"greeting", "ERROR: Duplicate entry"}));
+}
+
+TEST(PacketLabels, OnlyTheCommandOfAnUnknownProtocolStaysReadable) {
+  const auto words_of = [](std::string_view bytes) {
+    return PacketLabels().words_of(
+        {.kind = sandbox::WirePacket::Kind::data, .bytes = bytes, .connection = 1}, "");
+  };
+  EXPECT_EQ(without_hidden_words(words_of("login secret\n")), "login");
+  EXPECT_EQ(without_hidden_words(words_of("sEcReT\n")), "");
+  EXPECT_NE(words_of("put ant\n"), words_of("put bee\n"));
 }
 
 TEST(PacketLabels, AnotherProtocolAndTlsHaveNone) {
