@@ -58,7 +58,7 @@ own.connect(("localhost", 8125)); own.send(b"ping"); assert own.recv(9) == b"pon
 
     def test_aliases_resolve_and_replicas_share_them(self):
         self.write({"db": {"command": f"{self.echo} serve 1234", "aliases": ["db.example.com", "primary"]},
-                    "api": {"command": "sleep 1d", "replicas": 2, "aliases": ["api"]}}, version=2,
+                    "api": {"command": "sleep 1d", "replicas": 2, "aliases": ["api"]}},
                    load=f"{self.echo} db.example.com:1234 PRIMARY:1234; "
                         "getent ahostsv4 api | cut -d ' ' -f 1 | sort -u")
         self.run_application()
@@ -73,10 +73,9 @@ own.connect(("localhost", 8125)); own.send(b"ping"); assert own.recv(9) == b"pon
         self.assertEqual(self.said_by("a"), ["MY_MODE=own", "MY_NAME=$x y", "MY_PORT=1"])
         self.assertEqual([self.said_by("b"), self.said_by("test")], [["MY_MODE=all", "MY_NAME=$x y"]] * 2)
 
-    def test_the_version_the_key_and_the_flag_choose_the_subnet(self):
-        for keys, flags, address in (({}, [], "127.1.0.2"), ({"version": 2}, [], "10.77.0.2"),
-                                     ({"subnet": "192.168.7.0/24"}, [], "192.168.7.2"),
-                                     ({"version": 2, "subnet": "127.1.0.0/16"}, [], "127.1.0.2"),
+    def test_the_key_and_the_flag_choose_the_subnet(self):
+        for keys, flags, address in (({}, [], "10.77.0.2"), ({"subnet": "192.168.7.0/24"}, [], "192.168.7.2"),
+                                     ({"subnet": "127.1.0.0/16"}, [], "127.1.0.2"),
                                      ({"subnet": "192.168.7.0/24"}, ["--subnet", "10.0.0.0/8"], "10.0.0.2")):
             with self.subTest(keys=keys, flags=flags):
                 self.write({"s": "getent ahostsv4 $(hostname) | head -n 1 | cut -d ' ' -f 1; sleep 1d"}, **keys)
@@ -84,10 +83,10 @@ own.connect(("localhost", 8125)); own.send(b"ping"); assert own.recv(9) == b"pon
                 self.assertEqual(self.said_by("s"), [address])
 
     def test_only_a_loopback_subnet_is_suspected_of_a_refusal(self):
-        for version in 1, 2:
-            self.write(version=version, check=f"{self.echo} idle:1 | grep idle")
+        for subnet in "127.1.0.0/16", "10.77.0.0/24":
+            self.write(subnet=subnet, check=f"{self.echo} idle:1 | grep idle")
             self.assertEqual("refuses an address that begins with 127" in self.run_application(status=1).said,
-                             version == 1)
+                             subnet.startswith("127"))
 
     def test_each_host_has_its_own_abstract_sockets(self):
         name = "\0" + self.top.name
@@ -116,8 +115,7 @@ print(inbox.recv(9).decode(), inbox.recv(9).decode(), flush=True)""")
         self.assertEqual((run.obstacles, notes_of(run)), ([], ""))
 
     def test_run_has_the_directories_of_the_machine_without_their_files(self):
-        self.write({"s": "find /run -mindepth 1 -regex '/run/bruit\\(-output\\)?' -prune -o -print; sleep 1d"},
-                   version=2)
+        self.write({"s": "find /run -mindepth 1 -regex '/run/bruit\\(-output\\)?' -prune -o -print; sleep 1d"})
         self.run_application()
         real = {str(path) for path in Path("/run").iterdir() if path.is_dir() and not path.is_symlink()}
         real -= {"/run/bruit", "/run/bruit-output"}  # The host has its own files there.

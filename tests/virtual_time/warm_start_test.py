@@ -18,13 +18,10 @@ class WarmCase(ProjectCase):
         super().setUp()
         if IS_ARM64:
             self.skipTest("arm64 has no warm starts")
-        self.write(version=2)
+        self.write()
         self.skip_unless_repeatable(self.run_application().results)
         self.starts = self.top / "starts"
         self.starts.touch()
-
-    def write(self, services=None, **keys):
-        super().write(services, **{"version": 2, **keys})
 
     def run_warm(self, *flags):
         """Returns the trace hash, the output of the service, and the files that it has used."""
