@@ -1,8 +1,6 @@
 """The rules of one test of an application that depend on its file: versions, exits, storms, stops and timeouts."""
-import subprocess
 
 from application_case import RETRYING, SMALL, ApplicationCase, findings_of
-from harness import BRUIT
 
 
 class Keys(ApplicationCase):
