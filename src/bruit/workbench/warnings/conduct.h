@@ -3,9 +3,9 @@
 //
 // What Maelstrom's verdict rests on can be bent: by reads that list what nobody broadcast or list
 // it twice, by values that come and go, by acknowledgements that are held back until the value is
-// everywhere. Such breaches are warnings, unless they prove wrong data or --strict is given. Remarks never fail a test:
-// what they tell is in Maelstrom's verdict already, or has another cause than the node. The exact
-// definition of each warning is in docs/workbench/results.md.
+// everywhere. Such breaches are warnings, unless they prove wrong data or --strict is given.
+// Remarks never fail a test: what they tell is in Maelstrom's verdict already, or has another cause
+// than the node. The exact definition of each warning is in docs/workbench/results.md.
 //
 // Here is what the history shows; conduct_log.h sees what only the messages show.
 #pragma once
