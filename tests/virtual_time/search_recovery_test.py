@@ -98,6 +98,7 @@ class Reads(Search):
             return self.virtual("-w", "lin-kv", "--node-count", 2, "--concurrency", 4, "--time-limit", 1, "--seed", 1,
                                 "--allow-failures", *self.schedule("0s client 0 write 7 1", "0.5s kill n1"),
                                 "--expect-reads", wait, "--reading-nodes", reading,
+                                "--no-complete",  # Only n0 has the key, and any reply shall count.
                                 *node("blocks-reads", "{node}", 20), status=status)
         self.assertEqual(read(10, 2, status=1).results["read-back"], {"valid": False, "reading-nodes": 1})
         read(10, 1, status=0)
