@@ -124,8 +124,9 @@ void require_private_files(const workbench::Application* application, const Sock
       "private files are unavailable, because {}. Without them the test could change or delete "
       "your real files, so nothing was run. {}. To run on the real files instead, {}",
       obstacle->cause, obstacle->remedy,
-      application != nullptr ? "write files = \"shared\" above the first [table] of " + application->file
-                             : "add --shared-files"));
+      application != nullptr
+          ? "write files = \"shared\" above the first [table] of " + application->file
+          : "add --shared-files"));
 }
 
 void add_warm_start_flag(CLI::App& command, bool& starts_cold) {

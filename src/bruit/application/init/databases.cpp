@@ -42,7 +42,14 @@ constexpr std::string_view mysql_options = R"sh(PATH=$PATH:/usr/sbin
 set -- --no-defaults --user="$(id -un)" --datadir="$BRUIT_DIR/data" --innodb-use-native-aio=0 \
   --loose-innodb-redo-log-capacity=8M
 )sh";
-constexpr std::string_view mysql_preparation =
+constexpr std::string_view mysql_preparation = R"sh(if mysqld --version | grep -q MariaDB; then
+  mariadb-install-db "$@" --skip-test-db
+else
+  mysqld "$@" --initialize-insecure
+fi
+)sh";
+// The script has passwords, so it lies in $TMPDIR, of which a run keeps nothing.
+constexpr std::string_view mysql_start =
     R"sh(text() { printf %s "$1" | sed "s/[\\\\']/&&/g"; }
 add_user() { printf "create user if not exists '%s' identified by '%s';\n" "$(text "$1")" "$(text "$2")"; }
 database=\`$(printf %s "$MYSQL_DATABASE" | sed 's/`/``/g')\`
@@ -52,16 +59,9 @@ database=\`$(printf %s "$MYSQL_DATABASE" | sed 's/`/``/g')\`
   [ -z "$MYSQL_USER" ] || add_user "$MYSQL_USER" "$MYSQL_PASSWORD"
   [ -z "$MYSQL_USER" ] || [ -z "$MYSQL_DATABASE" ] ||
     printf "grant all on %s.* to '%s';\n" "$database" "$(text "$MYSQL_USER")"
-} > "$BRUIT_DIR/init.sql"
-if mysqld --version | grep -q MariaDB; then
-  mariadb-install-db "$@" --skip-test-db
-else
-  mysqld "$@" --initialize-insecure
-fi
-)sh";
-constexpr std::string_view mysql_start =
-    R"sh(exec mysqld "$@" --socket="$BRUIT_DIR/mysql.sock" --pid-file="$BRUIT_DIR/mysql.pid" \
-  --init-file="$BRUIT_DIR/init.sql" --bind-address=0.0.0.0 --skip-name-resolve --loose-mysqlx=off)sh";
+} > "$TMPDIR/init.sql"
+exec mysqld "$@" --socket="$BRUIT_DIR/mysql.sock" --pid-file="$BRUIT_DIR/mysql.pid" \
+  --init-file="$TMPDIR/init.sql" --bind-address=0.0.0.0 --skip-name-resolve --loose-mysqlx=off)sh";
 
 struct ImageUse {
   std::string image;  // without its registry and its tag

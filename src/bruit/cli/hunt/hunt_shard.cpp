@@ -48,8 +48,8 @@ void HuntShard::choose(HuntSetup& setup, workbench::HuntPlan& plan) {
 
 void HuntShard::begin(const HuntSetup& setup) {
   if (!is_wanted()) return;
-  constexpr std::array<std::string_view, 7> omitted{"--shard", "--json",         "--junit", "--server",
-                                                    "--app",   "--shared-files", "--bin"};
+  constexpr std::array<std::string_view, 7> omitted{
+      "--shard", "--json", "--junit", "--server", "--app", "--shared-files", "--bin"};
   for (const CLI::Option* option : command_.get_options()) {
     if (option->get_positional() || std::ranges::count(omitted, option->get_name()) > 0) continue;
     for (std::string& word : words_of(*option)) part_.flags.push_back(std::move(word));

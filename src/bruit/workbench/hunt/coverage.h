@@ -35,8 +35,8 @@ class SearchCoverage {
   std::uint64_t with_any_fault_ = 0;  // effective or not
   std::array<std::uint64_t, fault_kind_count> with_fault_{};
 
-  bool had_links_ = false;        // a test had several nodes
-  bool used_links_ = false;       // a node sent something to another in a test with faults
+  bool had_links_ = false;     // a test had several nodes
+  bool used_links_ = false;    // a node sent something to another in a test with faults
   std::string unshared_file_;  // why the first test in which a service has missed one was ended
 };
 

@@ -86,8 +86,7 @@ std::string describe_next_request(std::span<const PacketRecord> later, const Obs
       later, [](const PacketRecord& each) { return !each.is_reply && !each.words.empty(); });
   if (next == later.end()) return {};
   return fmt::format(" The request{} of {} to {} came next.",
-                     name_after_request(*next, seen.packets), hosts[next->from],
-                     hosts[next->to]);
+                     name_after_request(*next, seen.packets), hosts[next->from], hosts[next->to]);
 }
 
 std::string describe_words_of(const PacketRecord& packet, const Observations& seen) {

@@ -153,8 +153,7 @@ std::string SegmentStory::calls_of(const SegmentObservations::Race& race,
     if (call.from == step_host)
       remark = call.connection == race.copy.connection ? " (the copy)" : " (the original)";
     text += fmt::format("\n    {:>9}  {} -> {}{}: {}{}", moment_text(call.at),
-                        options_.nodes[call.from], options_.nodes[call.to], remark,
-                        call.content(),
+                        options_.nodes[call.from], options_.nodes[call.to], remark, call.content(),
                         &call == &struck && call.from != step_host ? "  [held]" : "");
   }
   return text;

@@ -203,7 +203,8 @@ void View::add_written_files(const std::string& top, std::vector<WrittenFile>& f
     const auto copy = copies_.find(path);
     const bool is_mere_copy = copy != copies_.end() && copy->second == modification_of(file);
     // The plan hides the machine's sockets by whiteouts.
-    const bool is_removed = is_whiteout(file) && !is_new(path) && !S_ISSOCK(status_at(path).st_mode);
+    const bool is_removed =
+        is_whiteout(file) && !is_new(path) && !S_ISSOCK(status_at(path).st_mode);
     if ((!S_ISREG(file.st_mode) && !is_removed) || !covers(path) || is_mere_copy) continue;
     files.push_back({names_.name_of(path), entry->path(), static_cast<std::uint64_t>(file.st_size),
                      caches.contain(path), is_new(path)});

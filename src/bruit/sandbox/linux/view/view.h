@@ -110,7 +110,7 @@ class View {
 
   std::string project_;  // or the working directory of the image
   std::vector<std::string> volumes_;
-  FileTime created_{};                // on the clock that dates files
+  FileTime created_{};                 // on the clock that dates files
   std::uint64_t first_free_inodes_{};  // of the upper layers
   std::optional<Image> image_;
   std::vector<ViewPlan::Layer> layers_;

@@ -74,7 +74,8 @@ void View::save_tree(const std::string& path, bool is_whole) const {
   const struct stat real = status_at(path);
   is_whole = is_whole || hides_lower_directory(upper_path(path));
   // A newer directory is that of another test, which has found no cache either.
-  const bool is_outdated = is_whole && FileTime{real.st_ctim.tv_sec, real.st_ctim.tv_nsec} < created_;
+  const bool is_outdated =
+      is_whole && FileTime{real.st_ctim.tv_sec, real.st_ctim.tv_nsec} < created_;
   if (own.st_ino == 0 || S_ISDIR(own.st_mode) != S_ISDIR(real.st_mode) ||
       (S_ISDIR(own.st_mode) && is_outdated)) {
     std::error_code ignored;

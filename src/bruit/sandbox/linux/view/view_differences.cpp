@@ -44,8 +44,9 @@ bool View::has_changed(const std::string& path_on_machine) const {
     nearest.erase(nearest.rfind('/'));
     if (nearest.empty()) return false;
   }
-  if (S_ISDIR(upper.st_mode) ? !hides_lower_directory(upper_path(nearest))
-                             : is_unchanged_copy(upper, status_at(this->path_on_machine(nearest)))) {
+  if (S_ISDIR(upper.st_mode)
+          ? !hides_lower_directory(upper_path(nearest))
+          : is_unchanged_copy(upper, status_at(this->path_on_machine(nearest)))) {
     return false;
   }
   if (S_ISLNK(upper.st_mode)) return true;

@@ -6,8 +6,8 @@
 #include <iterator>
 #include <string>
 
-#include "bruit/workbench/basics/text_shapes.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/basics/text_shapes.h"
 #include "bruit/workbench/hunt/aims/strike.h"
 #include "bruit/workbench/hunt/draw_faults.h"
 
@@ -124,7 +124,8 @@ std::vector<StrikeMoment> find_moments(const Pilot& pilot, const Site& site) {
       if (other.place != place || other.service != site.service) continue;
       const std::string group = with_hidden_words(other.group);
       if (group == wanted) return moments;
-      if (group.starts_with(wanted + " ")) found.insert(found.end(), moments.begin(), moments.end());
+      if (group.starts_with(wanted + " "))
+        found.insert(found.end(), moments.begin(), moments.end());
     }
     if (!found.empty()) break;
   }

@@ -28,7 +28,8 @@ std::vector<NumberedSegment> segments_of_load(const Pilot& pilot, const Observat
 // The method and the words of the path.
 std::string shape_of_request(const std::string& label) {
   const std::size_t blank = label.find(' ');
-  return label.substr(0, blank) + " " + shape_of_message(label.substr(std::min(blank, label.size())));
+  return label.substr(0, blank) + " " +
+         shape_of_message(label.substr(std::min(blank, label.size())));
 }
 
 StrikeMoment moment_at(const NumberedSegment& segment, int promise) {

@@ -23,9 +23,9 @@ std::optional<std::string> obstacle_to_fixed_paths(const Program& program,
   // The commands of an application are written for these hosts, which have such directories.
   if (options.application) return sandbox::namespace_obstacle(options.application->directory + "/");
   // A server with private files has its own /run, as a service has.
-  return sandbox::namespace_obstacle(fmt::format("{}/ {} {}",
-                                                 std::filesystem::current_path().string(), program.command(),
-                                                 options.server_shares_files ? options.server : ""));
+  return sandbox::namespace_obstacle(
+      fmt::format("{}/ {} {}", std::filesystem::current_path().string(), program.command(),
+                  options.server_shares_files ? options.server : ""));
 }
 
 }  // namespace
@@ -40,10 +40,10 @@ SocketHosts::SocketHosts(const Program& program, const TestOptions& options,
       traffic_(options, folder),
       why_paths_vary_(obstacle_to_fixed_paths(program, options)) {
   if (!why_paths_vary_ || options.server.empty() || options.server_shares_files) return;
-  throw std::runtime_error(fmt::format(
-      "The server cannot have private files, because {}. Use another directory, or add "
-      "--shared-files to run it on your real files.",
-      *why_paths_vary_));
+  throw std::runtime_error(
+      fmt::format("The server cannot have private files, because {}. Use another directory, or add "
+                  "--shared-files to run it on your real files.",
+                  *why_paths_vary_));
 }
 
 sandbox::NetworkOptions SocketHosts::network_options() {

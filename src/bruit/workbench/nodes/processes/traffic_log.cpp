@@ -106,10 +106,10 @@ void TrafficLog::add_to_hash(const WirePacket& packet, Time now) {
 // A check of repeatability finds the first packet that differs by these lines.
 void TrafficLog::write_line(const WirePacket& packet, const PacketRecord& record) {
   constexpr std::array kinds{"connect", "accept", "data", "close", "reset", "datagram", "refusal"};
-  std::string line = fmt::format(
-      "{:.6f} {}:{} > {}:{} {}{}", seconds_of(record.at), options_.nodes[packet.from],
-      packet.source.port, options_.nodes[packet.to], packet.destination.port,
-      packet.is_lost ? "lost " : "", kinds.at(static_cast<std::size_t>(packet.kind)));
+  std::string line =
+      fmt::format("{:.6f} {}:{} > {}:{} {}{}", seconds_of(record.at), options_.nodes[packet.from],
+                  packet.source.port, options_.nodes[packet.to], packet.destination.port,
+                  packet.is_lost ? "lost " : "", kinds.at(static_cast<std::size_t>(packet.kind)));
   if (!packet.bytes.empty()) line += fmt::format(" {} ", packet.bytes.size());
   if (options_.keeps_payloads) {
     append_escaped(line, packet.bytes);

@@ -35,8 +35,9 @@ std::size_t size_of_string(std::string_view sql, bool has_escapes) {
 // PostgreSQL's manual and "Literal Values" in MySQL's describe them.
 std::size_t size_of_comment(std::string_view sql, SqlDialect dialect) {
   if (sql.starts_with("/*")) return size_until(sql, "*/", 2);
-  const bool ends_with_line =
-      dialect == SqlDialect::mysql ? sql.starts_with("-- ") || sql.starts_with('#') : sql.starts_with("--");
+  const bool ends_with_line = dialect == SqlDialect::mysql
+                                  ? sql.starts_with("-- ") || sql.starts_with('#')
+                                  : sql.starts_with("--");
   return ends_with_line ? size_until(sql, "\n", 0) : 0;
 }
 
@@ -49,7 +50,8 @@ std::size_t size_of_literal(std::string_view sql, char previous, SqlDialect dial
   const auto word = static_cast<std::size_t>(
       std::ranges::find_if_not(sql.substr(1), is_of_identifier) - sql.begin());
   if (is_label_digit(sql.front())) return word;
-  const bool is_dollar_quote = !is_mysql && sql.starts_with('$') && sql.substr(word).starts_with('$');
+  const bool is_dollar_quote =
+      !is_mysql && sql.starts_with('$') && sql.substr(word).starts_with('$');
   return is_dollar_quote ? size_until(sql, sql.substr(0, word + 1), word + 1) : 0;
 }
 
@@ -71,7 +73,8 @@ std::string as_label(std::string_view text) {
 // A request to a proxy names a host, which may follow a user and a password.
 std::string label_of_http_request(std::string_view method, std::string_view target) {
   target = target.substr(0, target.find_first_of("?#;"));
-  if (const std::size_t scheme = target.find("://"); !target.starts_with('/') && scheme < target.size()) {
+  if (const std::size_t scheme = target.find("://");
+      !target.starts_with('/') && scheme < target.size()) {
     target.remove_prefix(std::min(target.find('/', scheme + 3), target.size()));
   }
   return as_label(std::string(method) + " " + label_of_name(target));

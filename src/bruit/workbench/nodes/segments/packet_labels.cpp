@@ -110,8 +110,9 @@ std::string label_of_redis_reply(std::string_view bytes) {
   const std::vector<std::string_view> strings =
       take_resp_strings(bytes, std::min<std::size_t>(count.value_or(1), 2));
   if (!count) return strings.empty() ? "" : "a value";
-  const bool is_push = strings.size() == 2 && (strings.front() == "message" ||
-                                               strings.front() == "pmessage" || strings.front() == "subscribe");
+  const bool is_push =
+      strings.size() == 2 && (strings.front() == "message" || strings.front() == "pmessage" ||
+                              strings.front() == "subscribe");
   return is_push ? as_label(std::string(strings.front()) + " " + label_of_name(strings.back()))
                  : "a list of " + std::to_string(*count);
 }
@@ -144,7 +145,8 @@ std::string postgresql_report_in(std::string_view body, bool is_notice) {
   for (std::string_view field; !(field = take_c_string(body)).empty();) {
     if (field.front() == 'S') severity = as_label(field.substr(1));
     if (field.starts_with("CP0")) break;
-    if (field.front() == 'M' && !is_notice) return severity + ": " + label_of_error(field.substr(1));
+    if (field.front() == 'M' && !is_notice)
+      return severity + ": " + label_of_error(field.substr(1));
   }
   return severity;
 }
@@ -264,7 +266,8 @@ bool begins_with_command(std::string_view bytes, std::string_view word) {
 std::string PacketLabels::words_of(const sandbox::WirePacket& packet, const std::string& label) {
   constexpr std::size_t commands_max = 1000;
   using Kind = sandbox::WirePacket::Kind;
-  if (packet.kind == Kind::reset || packet.kind == Kind::close) is_server_last_.erase(packet.connection);
+  if (packet.kind == Kind::reset || packet.kind == Kind::close)
+    is_server_last_.erase(packet.connection);
   if (packet.bytes.empty()) return {};
   const std::string words = first_words_of(packet.bytes);
   std::string_view second = words;
@@ -272,8 +275,10 @@ std::string PacketLabels::words_of(const sandbox::WirePacket& packet, const std:
   std::string readable = label.empty() ? "" : ascii_lower(label) + " http";
   if (label.empty() && !connections_.contains(packet.connection)) {
     const auto [last, is_new] = is_server_last_.try_emplace(packet.connection);
-    const bool has_turned = std::exchange(last->second, packet.is_from_server) != packet.is_from_server;
-    const bool begins_message = packet.kind == Kind::datagram || packet.offset == 0 || (!is_new && has_turned);
+    const bool has_turned =
+        std::exchange(last->second, packet.is_from_server) != packet.is_from_server;
+    const bool begins_message =
+        packet.kind == Kind::datagram || packet.offset == 0 || (!is_new && has_turned);
     if (begins_message && !first.empty() && commands_.size() < commands_max &&
         begins_with_command(packet.bytes, first)) {
       commands_.insert(first);
