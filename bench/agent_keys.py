@@ -97,8 +97,8 @@ class Servers:
             port = probe.getsockname()[1]
         return self.keep(Server(self.directory, name, [
             self.program, "run", "--key-file", "key", "--listen", f"127.0.0.1:{port}", "--socket", f"{name}.sock",
-            *(["--data-dir", name] if is_durable else []), "--map-bytes", "1GiB",
-            *(["--join", seed.status("address")] if seed else []), *flags]))
+            *(["--data-dir", name] if is_durable else ["--in-memory"]), "--map-bytes", "1GiB",
+            *(["--join", seed.status("address")] if seed else ["--map-accept-incomplete"]), *flags]))
 
 
 @contextlib.contextmanager

@@ -106,6 +106,7 @@ class Cluster:
         self.flags = dict(FLAGS)
         if storage == "memory":
             del self.flags["--data-dir"]
+            self.flags["--in-memory"] = ""
         elif storage == "discarded disks":
             self.flags["--leave-on-stop"] = ""
         self.pods: list[Pod] = []

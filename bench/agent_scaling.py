@@ -52,9 +52,9 @@ if __name__ == "__main__":
     print("| clients | topics | values | CPU time per operation, µs | memory, MB |\n|---|---|---|---|---|")
     for sizes in [(300, 4000, 40_000), (3000, 4000, 40_000), (300, 40_000, 40_000), (300, 4000, 400_000)]:
         with tempfile.TemporaryDirectory() as directory:
-            Path(directory, "key").write_bytes(subprocess.check_output([Bruit.program, "keygen"]))
-            agent = subprocess.Popen([Bruit.program, *"run --key-file key --socket s --listen 127.0.0.1:0".split()],
-                                     cwd=directory, stderr=subprocess.DEVNULL)
+            subprocess.run([Bruit.program, "keygen", "key"], cwd=directory, check=True, capture_output=True)
+            words = "run --key-file key --in-memory --socket s --listen 127.0.0.1:0".split()
+            agent = subprocess.Popen([Bruit.program, *words], cwd=directory, stderr=subprocess.DEVNULL)
             try:
                 time.sleep(1)
                 print(measure(f"{directory}/s", agent.pid, *sizes), flush=True)

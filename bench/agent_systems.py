@@ -160,7 +160,7 @@ class Bruit(System):
             key.write_bytes(subprocess.check_output([self.program, "keygen"]))
         return ["run", "--key-file=key", f"--listen={address(node)}:{PORT + 1}", f"--socket={node}.sock",
                 f"--client-listen=127.0.0.1:{PORT}", *(f"--join={address(peer)}:{PORT + 1}" for peer in NODES),
-                *([f"--data-dir={node}"] if self.durable else []), *self.flags]
+                f"--data-dir={node}" if self.durable else "--in-memory", *self.flags]
 
     def publish(self, value: bytes) -> bytes:
         return resp(b"PUBLISH", b"t", value)

@@ -17,6 +17,7 @@ import collections
 import itertools
 import json
 import math
+import os
 import random
 import socket
 import subprocess
@@ -61,6 +62,8 @@ class Host:
         self.socket = directory / f"{name}.sock"
         self.flags = ["--name", name, "--listen", address, "--key-file", "key"]
         self.flags += [] if is_in_memory else ["--data-dir", name]
+        # An agent before 0.10 would refuse the flag, and only warns of the variable.
+        self.environment = dict(os.environ, BRUIT_AGENT_IN_MEMORY=str(is_in_memory).lower())
         self.flags += [word for seed in seeds for word in ("--join", seed)]
         self.client = redis.Redis(unix_socket_path=str(self.socket), socket_timeout=PATIENCE, decode_responses=True)
         self.program = ""
@@ -72,7 +75,7 @@ class Host:
         with open(self.directory / f"{self.name}.values", "ab") as output, \
                 open(self.directory / f"{self.name}.log", "ab") as log:
             self.processes.append(subprocess.Popen([self.program, command, "--socket", self.socket, *words],
-                                                   cwd=self.directory, stdout=output, stderr=log))
+                                                   cwd=self.directory, env=self.environment, stdout=output, stderr=log))
 
     def start(self, program: str) -> None:
         self.program = program

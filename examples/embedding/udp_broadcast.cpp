@@ -341,7 +341,6 @@ int main(int argc, char** argv) try {
                            .median = number(words[2], 1, 60'000) * 1ms};
   options.rounds.message_size_max = line_bytes_max;
   options.rounds.unreplicated_bytes_max = 1 << 20;
-  options.rounds.equal_values_are_one = false;
   std::random_device random;  // 42 bits, so no two runs of a member have the same number
   options.incarnation = (std::uint64_t{random()} << 10 | random() % 1024) + 1;
   return UdpNode({self}, names, options, journal).run();

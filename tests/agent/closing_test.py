@@ -2,7 +2,7 @@
 import signal
 import socket
 
-from harness import AgentTest, request, wait_for
+from harness import AgentTest, request
 
 LARGE = "x" * 2000  # More than the agent reads at first.
 
@@ -15,9 +15,6 @@ class ClosingClients(AgentTest):
         client.socket.sendall(b"".join(request(*words) for words in commands))
         client.close()
         agent.process.send_signal(signal.SIGCONT)
-
-    def wait_for_end_of_sessions(self, agent):
-        wait_for(lambda: "connected_clients:1\r" in agent.call("INFO", "clients"), "the end of the sessions")
 
     def test_every_request_that_has_arrived_is_executed(self):
         agent = self.agent("a", "--client-listen", "127.0.0.1:0", "--client-timeout", "1h")
@@ -37,8 +34,8 @@ class ClosingClients(AgentTest):
             for number, prelude in enumerate(preludes):
                 key = f"{kind}-{number}"
                 self.send_and_close(agent, address, [*prelude, ("SET", key, LARGE), ("SET", key + "-last", 1)])
-                wait_for(lambda: agent.call("EXISTS", key, key + "-last") == 2, f"the writes after {prelude[:4]}")
-        self.wait_for_end_of_sessions(agent)
+                agent.wait_for_clients(1)  # A read before that could overtake the writes.
+                self.assertEqual(agent.call("EXISTS", key, key + "-last"), 2, prelude[:4])
         self.assertEqual(agent.call("PUBSUB", "NUMSUB", "t"), ["t", 0])
 
     def test_a_half_closed_subscriber_has_all_its_requests_executed(self):
@@ -56,6 +53,5 @@ class ClosingClients(AgentTest):
         deaf = agent.client()
         deaf.socket.shutdown(socket.SHUT_RD)
         deaf.send("SET", "deaf", 1)
-        wait_for(lambda: agent.call("DBSIZE") >= 4)
-        self.wait_for_end_of_sessions(agent)
+        agent.wait_for_clients(1)
         self.assertCountEqual(agent.call("KEYS", "*"), ["XREAD", "WAIT", "MULTI", "deaf"])

@@ -204,6 +204,10 @@ class Agent:
         except AssertionError:
             self.test.fail(f"agent {self.name} has {found}; expected {expected}. Its log:\n{self.log.read_text()}")
 
+    def wait_for_clients(self, count):
+        """The count includes the connection that asks, which reads no key."""
+        wait_for(lambda: f"connected_clients:{count}\r" in self.call("INFO", "clients"), "the end of the sessions")
+
     def client(self):
         return self.test.connect(self.socket)
 

@@ -51,12 +51,19 @@ class Passwords(AgentTest):
         self.reload(agent, b"# the only line\n")
         self.assertEqual(self.accepted(agent, "# the only line"), ["# the only line"])
 
+    def test_a_comment_is_no_password(self) -> None:
+        self.write_secret("password", "#leaked\nold\n")
+        agent = self.agent("a", "--client-listen", "127.0.0.1:0", "--password-file", "password")
+        self.assertEqual(self.accepted(agent, "#leaked", "leaked", "old"), ["old"])
+        self.assertIn("Passwords: 1", self.reload(agent, b"# since May\n  #old\nnew\n"))
+        self.assertEqual(self.accepted(agent, "# since May", "#old", "old", "new"), ["new"])
+
     def test_an_invalid_file_is_explained_and_changes_nothing(self) -> None:
         agent = self.start()
         for content, cause in ((b"", "no password"), (b"\xef\xbb\xbf \r\n\n", "no password"),
                                ("hunter2\n".encode("utf-16"), "UTF-16"), (b"hunter2\r\n\r\na\0b", "line 3"),
                                (b"x" * 1025, "line 1"), (b"hunter2\n" * 3000, "right file"),
-                               (b"# since May\nhunter2\n", "comment")):
+                               (b"# since May\n#hunter2\n", "no password")):
             self.assertRegex(self.reload(agent, content), f"keeping the previous password: .*{cause}")
             self.assertEqual(self.accepted(agent, "old", "hunter2", "# since May", ""), ["old"])
         self.assertNotIn("hunter2", agent.log.read_text())

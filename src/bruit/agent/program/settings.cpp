@@ -168,7 +168,7 @@ constexpr auto settings = std::to_array<Setting>({
     {"password-file", "Clients", "FILE", "",
      "Require a password from TCP clients; each line of this file is a valid one",
      [](Config& config, Text text) { config.password_file = text; }},
-    {"max-clients", "Clients", "N", "10000", "Refuse clients beyond this number", set_clients_max},
+    {"max-clients", "Clients", "N", "16384", "Refuse clients beyond this number", set_clients_max},
     {"client-timeout", "Clients", "DURATION", "30s",
      "Close a connection that stalls in a request or a reply for this long", set_client_timeout},
     {"restart-window", "Clients", "DURATION", "",

@@ -1,0 +1,143 @@
+"""The write of a client that has timed out and gone runs before all later requests, or never."""
+import os
+import signal
+import socket
+from collections.abc import Sequence
+
+from harness import Agent, AgentTest, Client, numbered, request
+from host import Host
+
+Command = tuple[object, ...]
+MEBIBYTE = 2**20
+
+
+class AbandonedWrites(AgentTest):
+    def send(self, agent: Agent, commands: Sequence[Command], client: Client | None = None) -> Client:
+        """Returns when the agent has had the time to read the commands."""
+        client = client or agent.client()
+        client.socket.sendall(b"".join(request(*words) for words in commands))
+        for _ in range(10):
+            agent.call("PING")
+        return client
+
+    def restart_without_peer(self, *flags: str) -> tuple[Agent, Agent]:
+        """The first agent then waits for its first sync, until the second gets SIGCONT."""
+        a, b = self.cluster("ab", *flags)
+        a.call("SET", "other", 1)
+        b.wait_for_status(ready=True, keys=1)
+        a.stop()
+        b.process.send_signal(signal.SIGSTOP)
+        a.start()
+        return a, b
+
+    def test_a_write_that_waits_for_the_first_sync_spares_a_later_one(self) -> None:
+        a, b = self.restart_without_peer("--client-listen", "127.0.0.1:0")
+        writes: dict[str, list[Command]] = {
+            "del": [("DEL", "del")], "ttl": [("SET", "ttl", "old", "EX", 1000)], "expire": [("PEXPIRE", "expire", 1)],
+            "multi": [("MULTI",), ("DEL", "multi"), ("EXEC",)], "flush": [("FLUSHDB",)],
+            "behind": [("DEL", "absent"), ("SET", "behind", "old")],
+            "unread": [("DEL", "absent"), *[("SET", "unread", "old" * 1000)] * 10]}
+        for commands in writes.values():
+            self.send(a, commands).close()
+        self.send(a, [("DEL", "tcp")], self.connect(("127.0.0.1", a.port_of("TCP clients")))).close()
+        keys = [*writes, "tcp"]
+        self.assertEqual(a.client().pipeline([("SET", key, "new") for key in keys]), ["+OK"] * len(keys))
+        b.process.send_signal(signal.SIGCONT)
+        a.wait_for_clients(1)
+        self.assertEqual(a.call("MGET", *keys), ["new"] * len(keys))
+
+    def test_the_writes_that_wait_for_the_first_sync_run_in_their_order(self) -> None:
+        a, b = self.restart_without_peer()
+        clients = [self.send(a, [("SET", "k", value, "EX", 1000)]) for value in numbered("value", 20)]
+        clients.append(self.send(a, [("SET", "k", "plain")]))
+        b.process.send_signal(signal.SIGCONT)
+        self.assertEqual([client.read() for client in clients], ["+OK"] * len(clients))
+        self.assertEqual(a.call("GET", "k"), "plain")
+
+    def test_a_write_that_nothing_has_overtaken_still_runs(self) -> None:
+        a, b = self.restart_without_peer()
+        self.send(a, [("DEL", "other")]).close()
+        b.process.send_signal(signal.SIGCONT)
+        a.wait_for_clients(1)
+        self.assertEqual(a.call("EXISTS", "other"), 0)
+
+    def test_a_write_behind_a_blocking_command_spares_a_later_one(self) -> None:
+        a, b = self.cluster("ab")
+        b.process.send_signal(signal.SIGSTOP)
+        self.send(a, [("SET", "copied", 1), ("WAIT", 1, 0), ("SET", "wait", "old")]).close()
+        # The end of this connection is behind more input than the agent reads.
+        self.send(a, [("XREAD", "BLOCK", 0, "STREAMS", "t", "$"), *[("SET", "xread", "old" * 1000)] * 10]).close()
+        self.assertEqual(a.call("MSET", "wait", "new", "xread", "new"), "+OK")
+        a.publish(["wake"])
+        b.process.send_signal(signal.SIGCONT)
+        a.wait_for_clients(1)
+        self.assertEqual(a.call("MGET", "wait", "xread"), ["new", "new"])
+
+    def test_a_client_that_still_reads_learns_of_the_refusal(self) -> None:
+        a, b = self.cluster("ab")
+        b.process.send_signal(signal.SIGSTOP)
+        client = self.send(a, [("SET", "copied", 1), ("WAIT", 1, 0), ("SET", "k", "old"), ("GET", "k")])
+        client.socket.shutdown(socket.SHUT_WR)
+        a.call("SET", "k", "new")
+        b.process.send_signal(signal.SIGCONT)
+        self.assertRegex(client.rest(), rb"^\+OK\r\n:1\r\n-ERR OVERTAKEN .*\r\n\$3\r\nnew\r\n$")
+
+    def test_a_write_behind_a_hung_disk_spares_a_later_one(self) -> None:
+        host = Host(self)
+        agent = self.agent(environment=host.environment)
+        host.set("disk_hangs")
+        self.send(agent, [("SET", "other", 1), ("INFO",), ("SET", "k", "old")]).close()
+        later = self.send(agent, [("SET", "k", "new")])
+        host.set("disk_hangs", 0)
+        self.assertEqual(later.read(), "+OK")
+        agent.wait_for_clients(2)
+        self.assertEqual(agent.call("GET", "k"), "new")
+
+    def test_a_write_behind_a_full_log_spares_a_later_one(self) -> None:
+        a, b = self.cluster("ab", "--retain-bytes", "64KiB")
+        b.process.send_signal(signal.SIGSTOP)
+        publishes = [("PUBLISH", "t", "x" * 10_000)] * 6
+        self.send(a, [*publishes, ("SET", "plain", "old")]).close()
+        self.send(a, [*publishes, ("MULTI",), ("PUBLISH", "t", 1), ("SET", "multi", "old"), ("EXEC",)]).close()
+        self.assertEqual(a.call("MSET", "plain", "new", "multi", "new"), "+OK")
+        b.process.send_signal(signal.SIGCONT)
+        a.wait_for_clients(1)
+        self.assertEqual(a.call("MGET", "plain", "multi"), ["new", "new"])
+
+    def test_a_write_that_waits_for_memory_spares_a_later_one(self) -> None:
+        agent = self.agent("a", "--client-timeout", "1h")
+        hogs = [agent.client() for _ in range(200)]
+        for hog in hogs:
+            hog.socket.setblocking(False)
+        unsent = dict.fromkeys(hogs, memoryview(request("SET", "large", "x" * MEBIBYTE)[:-10]))
+        # The input buffers are full when the agent takes no further byte.
+        while True:
+            before = sum(map(len, unsent.values()))
+            for hog, rest in unsent.items():
+                try:
+                    unsent[hog] = rest[hog.socket.send(rest):]
+                except BlockingIOError:
+                    pass
+            self.send(agent, [])
+            if sum(map(len, unsent.values())) == before:
+                break
+        self.send(agent, [("SET", "k", "old" * 30_000)]).close()
+        self.assertEqual(agent.client().pipeline([("GET", "k"), ("SET", "k", "new")]), ["$-1", "+OK"])
+        for hog in hogs:
+            hog.close()
+        agent.wait_for_clients(2)
+        self.assertEqual(agent.call("GET", "k")[:10], "new")
+
+    def test_a_write_in_the_queue_of_the_listener_spares_a_later_one(self) -> None:
+        agent = self.agent()
+        pooled = self.send(agent, [])
+        agent.process.send_signal(signal.SIGSTOP)
+        os.waitpid(agent.process.pid, os.WUNTRACED)
+        impatient = agent.client()
+        impatient.send("SET", "k", "old")
+        impatient.close()
+        pooled.send("SET", "k", "new")
+        agent.process.send_signal(signal.SIGCONT)
+        self.assertEqual(pooled.read(), "+OK")
+        agent.wait_for_clients(2)
+        self.assertEqual(agent.call("GET", "k"), "new")

@@ -1,0 +1,123 @@
+"""Random clients time out, close their connection and go on with a new one, across restarts and stalled disks.
+
+Each key gets a few writes from one client, one after the other. It must end with the value of the last acknowledged
+write, or of a later one. BRUIT_SEEDS sets the number of seeds. A seed fixes the requests and the order of the faults.
+"""
+import os
+import random
+import signal
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+from harness import Agent, AgentTest, Client, request, wait_for
+from host import Host
+
+Command = tuple[object, ...]
+CLIENTS = 6
+FAULTS = ["restart", "kill", "disk_hangs", "writes_hang", "disk_is_full", "pause"]
+FAILURES_PER_FAULT = 40
+ABSENT = "$-1"
+# What precedes a write in its pipeline, and can make it wait.
+PRELUDES: list[list[Command]] = [[]] * 6 + [
+    [("DEL", "absent")], [("SET", "other", 1), ("INFO", "clients")], [("WAIT", 2, 150)],
+    [("XREAD", "BLOCK", 150, "STREAMS", "quiet", "$")], [("SET", "other", "x" * 5000), ("WAITAOF", 1, 1, 150)]]
+
+
+class ImpatientClient:
+    def __init__(self, agent: Agent, name: str) -> None:
+        self.agent, self.name, self.random = agent, name, random.Random(name)
+        self.connection: Client | None = None
+        self.allowed: dict[str, set[str]] = {}  # The values with which each key may end.
+        self.failures = self.overtaken = 0
+
+    def write(self, key: str, value: str) -> tuple[list[Command], str]:
+        """Returns commands, and the value that they leave."""
+        plain: tuple[list[Command], str] = [("SET", key, value)], value
+        return self.random.choice([
+            plain, plain, ([("MSET", "other", 1, key, value)], value), ([("SET", key, value, "EX", 9000)], value),
+            ([("DEL", key)], ABSENT), ([("MULTI",), ("PUBLISH", "t", key), ("SETEX", key, 9000, value), ("EXEC",)], value)])
+
+    def is_acknowledged(self, commands: list[Command]) -> bool:
+        try:
+            self.connection = self.connection or Client(self.agent.socket)
+            self.connection.socket.settimeout(0.05)
+            self.connection.socket.sendall(b"".join(request(*words) for words in commands))
+            return not str([self.connection.read() for _ in commands][-1]).startswith("-")
+        except OSError:
+            self.close()
+            return False
+
+    def close(self) -> None:
+        if self.connection:
+            self.connection.close()
+        self.connection = None
+
+    def run(self, done: threading.Event) -> None:
+        while not done.wait(0.005):
+            key = f"{self.name}:{len(self.allowed)}"
+            allowed, has_failed = self.allowed.setdefault(key, {ABSENT}), False
+            for number in range(self.random.randint(2, 4)):
+                commands, value = self.write(key, f"value{number}")
+                if self.is_acknowledged(self.random.choice(PRELUDES) + commands):
+                    allowed.clear()
+                    self.overtaken += has_failed
+                else:
+                    self.failures += 1
+                    has_failed = True
+                allowed.add(value)
+        self.close()
+
+
+class ImpatientClients(AgentTest):
+    def inject(self, fault: str, a: Agent, b: Agent, host: Host, clients: list[ImpatientClient]) -> None:
+        def await_failures() -> None:
+            goal = sum(client.failures for client in clients) + FAILURES_PER_FAULT
+            wait_for(lambda: sum(client.failures for client in clients) >= goal, f"requests to fail under {fault}")
+
+        if fault in ("restart", "kill"):
+            b.process.send_signal(signal.SIGSTOP)  # The first sync then has to wait.
+            (a.stop if fault == "restart" else a.kill)()
+            a.start()
+            await_failures()
+            b.process.send_signal(signal.SIGCONT)
+        elif fault == "pause":
+            a.process.send_signal(signal.SIGSTOP)
+            await_failures()
+            a.process.send_signal(signal.SIGCONT)
+        else:
+            host.set(fault)
+            await_failures()
+            host.set(fault, 0)
+        wait_for(lambda: a.call("SET", "recovered", 1, "EX", 9000) == "+OK", "the recovery")
+        goal = sum(client.overtaken for client in clients) + 3
+        wait_for(lambda: sum(client.overtaken for client in clients) >= goal, "writes that succeed after a failed one")
+
+    def check(self, seed: int, host: Host) -> None:
+        a = self.agent(f"a{seed}", environment=host.environment)
+        b = self.agent(f"b{seed}", "--join", a.listen)
+        b.wait_for_status(ready=True)
+        clients = [ImpatientClient(a, f"{seed}-{number}") for number in range(CLIENTS)]
+        done = threading.Event()
+        with ThreadPoolExecutor(CLIENTS) as pool:
+            runs = [pool.submit(client.run, done) for client in clients]
+            try:
+                for fault in random.Random(seed).sample(FAULTS, len(FAULTS)):
+                    self.inject(fault, a, b, host, clients)
+            finally:
+                done.set()
+            for run in runs:
+                run.result()
+        a.wait_for_clients(1)
+        self.assertEqual(a.client().pipeline([("SET", "end", 1), ("WAIT", 1, 0)]), ["+OK", 1])
+        allowed = {key: values for client in clients for key, values in client.allowed.items()}
+        for agent in a, b:
+            reader = agent.client()
+            found = {key: reader.call("GET", key) for key in allowed}
+            wrong = {key: (value, allowed[key]) for key, value in found.items() if value not in allowed[key]}
+            self.assertEqual(wrong, {}, f"of {len(allowed)} keys on agent {agent.name}, with the allowed values")
+            agent.kill()
+
+    def test_no_key_ends_older_than_an_acknowledged_write(self) -> None:
+        host = Host(self)
+        for seed in range(int(os.environ.get("BRUIT_SEEDS", 2))):
+            self.check(seed, host)
