@@ -1,4 +1,5 @@
 """The write of a client that has timed out and gone runs before all later requests, or never."""
+import contextlib
 import os
 import signal
 import socket
@@ -8,7 +9,6 @@ from harness import Agent, AgentTest, Client, numbered, request
 from host import Host
 
 Command = tuple[object, ...]
-MEBIBYTE = 2**20
 
 
 class AbandonedWrites(AgentTest):
@@ -43,7 +43,7 @@ class AbandonedWrites(AgentTest):
         keys = [*writes, "tcp"]
         self.assertEqual(a.client().pipeline([("SET", key, "new") for key in keys]), ["+OK"] * len(keys))
         b.process.send_signal(signal.SIGCONT)
-        a.wait_for_clients(1)
+        a.wait_for_clients(2)
         self.assertEqual(a.call("MGET", *keys), ["new"] * len(keys))
 
     def test_the_writes_that_wait_for_the_first_sync_run_in_their_order(self) -> None:
@@ -104,23 +104,22 @@ class AbandonedWrites(AgentTest):
         a.wait_for_clients(1)
         self.assertEqual(a.call("MGET", "plain", "multi"), ["new", "new"])
 
+    def fill_input_buffers(self, agent: Agent, count: int, size: int) -> list[Client]:
+        """Each new client sends most of a request of that size, until the agent takes no further byte."""
+        partial = memoryview(request("SET", "large", "x" * size)[:-10])
+        unsent = {agent.client(): partial for _ in range(count)}
+        before = None
+        while before != (before := sum(map(len, unsent.values()))):
+            for client, rest in unsent.items():
+                client.socket.setblocking(False)
+                with contextlib.suppress(BlockingIOError):
+                    unsent[client] = rest[client.socket.send(rest):]
+            self.send(agent, []).close()
+        return list(unsent)
+
     def test_a_write_that_waits_for_memory_spares_a_later_one(self) -> None:
         agent = self.agent("a", "--client-timeout", "1h")
-        hogs = [agent.client() for _ in range(200)]
-        for hog in hogs:
-            hog.socket.setblocking(False)
-        unsent = dict.fromkeys(hogs, memoryview(request("SET", "large", "x" * MEBIBYTE)[:-10]))
-        # The input buffers are full when the agent takes no further byte.
-        while True:
-            before = sum(map(len, unsent.values()))
-            for hog, rest in unsent.items():
-                try:
-                    unsent[hog] = rest[hog.socket.send(rest):]
-                except BlockingIOError:
-                    pass
-            self.send(agent, [])
-            if sum(map(len, unsent.values())) == before:
-                break
+        hogs = self.fill_input_buffers(agent, 130, 1_000_000) + self.fill_input_buffers(agent, 50, 60_000)
         self.send(agent, [("SET", "k", "old" * 30_000)]).close()
         self.assertEqual(agent.client().pipeline([("GET", "k"), ("SET", "k", "new")]), ["$-1", "+OK"])
         for hog in hogs:

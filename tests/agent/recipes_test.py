@@ -345,8 +345,7 @@ class Others(AgentTest):
     def test_a_cache_with_announcements_outlasts_a_restart_of_its_agent(self):
         code, cache = {}, dict.fromkeys([b"before", b"during", b"untouched"], b"old")
         exec(recipe("agent/recipes.md", "announcements"), code)
-        (self.directory / "agent.toml").write_text(recipe("agent/recipes.md", "restart window"))
-        a, b = self.cluster("ab", "--config", "agent.toml")
+        a, b = self.cluster("ab")
         writer = self.python_client(a)
 
         def listen(client):

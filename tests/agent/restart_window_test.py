@@ -5,6 +5,7 @@ from harness import Agent, AgentTest, Client, numbered, request, wait_for
 from host import Host
 
 WINDOW = ("--restart-window", "10m")
+NO_WINDOW = ("--restart-window", "0s")
 
 
 class Clock:
@@ -73,8 +74,8 @@ class RestartWindow(WindowTest):
         b.subscribe("t")
         wait_for(lambda: self.lines("others.log") == ["t1", "t2"])
 
-    def test_the_default_skips_the_downtime(self) -> None:
-        _, b = self.restart_while_publishing()
+    def test_a_window_of_zero_skips_the_downtime(self) -> None:
+        _, b = self.restart_while_publishing(*NO_WINDOW)
         self.assertEqual(self.messages(b.client(), ("SUBSCRIBE", "t")), [])
 
     def test_a_subscription_may_precede_the_catch_up(self) -> None:
