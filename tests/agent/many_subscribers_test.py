@@ -58,7 +58,8 @@ class Libraries(WindowTest):
         self.addCleanup(live.close)
 
         def receive(count: int) -> list[tuple[str, str]]:
-            messages = (each for each in live.listen() if each["type"] == "message")
+            replies = iter(lambda: live.get_message(timeout=PATIENCE), None)
+            messages = (each for each in replies if each["type"] == "message")
             return [(each["channel"].decode(), each["data"].decode()) for _, each in zip(range(count), messages)]
 
         for first in range(0, CHANNELS, 1000):
