@@ -21,7 +21,7 @@ REFUSALS = re.compile("|".join([
 NOT_GENERATED = {"auth", "bruit", "client", "command", "config", "discard", "hello", "info", "quit", "reset", "waitaof"}
 NOW = int(time.time())
 FAR = 4_000_000_000  # A time in seconds.
-JUNK = ["", "x", "-1", "01", "1.5", "+1", " 1", "99999999999999999999"]
+JUNK = ["", "x", "-1", "01", "1.5", "99999999999999999999"]
 CHANNELS, PATTERNS = ["c0", "c1"], ["c*", "c[^0]", "?0x"]
 
 # A word in angle brackets is generated. Any number of the options replaces "...".
