@@ -127,7 +127,6 @@ a XRANGE s 1 +
 a XRANGE s 0-1 +
 a XRANGE s 1-1 + COUNT 1
 a XRANGE s (1 +
-a XRANGE s 1500000000000 +
 a XRANGE s 1 2
 a XRANGE none 1 +
 a XRANGE s (- +

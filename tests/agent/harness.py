@@ -150,7 +150,7 @@ class Agent:
 
     def implied_flags(self):
         """Unless a test asks for it, the first agent of a cluster does not wait 5 s to be dialled."""
-        storage = [] if "--data-dir" in self.flags else ["--in-memory"]
+        storage = [] if any(str(flag).startswith("--data-dir") for flag in self.flags) else ["--in-memory"]
         return storage if self.awaits_peers or "--join" in self.flags else [*storage, "--map-accept-incomplete"]
 
     def start(self):

@@ -107,11 +107,11 @@ class KeyspaceEvents(AgentTest):
 
 
 class Flushes(AgentTest):
-    def test_a_flush_deletes_more_keys_than_a_batch_holds_on_every_member_and_no_stream(self):
+    def test_a_flush_deletes_more_keys_than_a_batch_holds_on_every_member_and_no_message(self):
         a, b = self.cluster("ab")
         client = a.client()
         client.pipeline([("SET", key, 1) for key in numbered("k" * 1000, 5000)])
-        client.pipeline([("XADD", "t", "*", "value", 1), ("SELECT", 1), ("SET", "other", 1), ("SELECT", 0)])
+        client.pipeline([("PUBLISH", "t", 1), ("SELECT", 1), ("SET", "other", 1), ("SELECT", 0)])
         b.wait_for_status(keys=5001)
         self.assertIn("too many for a transaction", client.pipeline([("MULTI",), ("FLUSHDB",), ("EXEC",)])[-1])
         self.assertEqual(client.pipeline([("SET", "last", 1), ("FLUSHDB", "ASYNC"), ("DBSIZE",)]), ["+OK", "+OK", 0])

@@ -346,6 +346,8 @@ class Others(AgentTest):
         code, cache = {}, dict.fromkeys([b"before", b"during", b"untouched"], b"old")
         exec(recipe("agent/recipes.md", "announcements"), code)
         a, b = self.cluster("ab")
+        b.stop()  # The first announcement precedes its subscription too, and only a restart has a window.
+        b.start()
         writer = self.python_client(a)
 
         def listen(client):

@@ -378,7 +378,7 @@ class DueKeyEvents(WindowTest):
         self.assertEqual((len(events), agent.status()["reader_gaps_total"]), (3, 1))
         self.assertIn("misses keyspace events", agent.log.read_text())
 
-    def test_the_default_has_no_earlier_event(self) -> None:
+    def test_a_new_agent_has_no_earlier_event(self) -> None:
         agent = self.agent()
         agent.call("SET", "k", 1)
         self.assertEqual(self.events(agent.client(), ("PSUBSCRIBE", "__keyspace@0__:*")), [])

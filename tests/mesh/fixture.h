@@ -72,6 +72,7 @@ class MeshTest : public testing::Test {
   Options options(const Mesh* seed = nullptr, const std::string& data = "") {
     Options result{.listen = "127.0.0.1:0", .key_file = directory / "key"};
     if (seed != nullptr) result.seeds = {seed->address()};
+    result.accept_incomplete_keys = seed == nullptr;  // It would otherwise wait 5 s to be dialled.
     if (!data.empty()) result.data_dir = directory / data;
     result.log = [this](LogLevel, std::string_view line) { log.add(line); };
     return result;

@@ -281,7 +281,7 @@ TEST_F(MemberKeys, ValuesWithinTheirRoomAreStoredWithTheKeysThatFollowThem) {
 
 TEST_F(MemberKeys, AWaitForTheStagedKeysSharesTheirOutcomeAndIsNeverRefused) {
   cluster.start_durable("a");
-  cluster.run(1s);
+  cluster.run(6s);
   const auto await = [&] {
     cluster.call("a", [&](Member& at, auto&) { at.await_staged_keys(cluster.now); });
   };
@@ -383,7 +383,7 @@ TEST_F(MemberKeys, WithAWallClockThatIsBehindDowntimeDoesNotCountAndACrashLosesL
 
 TEST_F(MemberKeys, ANewMemberIsCompleteOnlyWithTheWholeStateAndRemembersThat) {
   cluster.start_durable("a");
-  cluster.run(10ms);
+  cluster.run(5s + 10ms);
   EXPECT_TRUE(is_complete("a"));
   set("a", "k", "1");
   cluster.loses = [](auto&, const Send& send) {
@@ -524,7 +524,7 @@ TEST_F(MemberKeys, ASyncContinuesWithinSecondsAfterAnOutageOfAnyLength) {
     cluster = {};
     cluster.options.roster.remove_after = cluster.options.roster.forget_after;
     cluster.options.keys = {.page_bytes_min = 400, .page_bytes_max = 400};
-    cluster.start("a", {});
+    cluster.found("a", {});
     for (int i = 0; i < 200; ++i) set("a", std::to_string(1000 + i), "four");
     cluster.start("b", {"a"});
     while (cluster.member("b").keys().state().table().rows() < 100) cluster.run(1ms);

@@ -120,6 +120,14 @@ class MemberCluster {
     start(address, std::move(seeds), Disk{new_id()});
   }
 
+  // Starts the first member of a new cluster, which does not wait to be dialled.
+  void found(const std::string& address, std::vector<std::string> seeds,
+             std::optional<Disk> disk = {}) {
+    const bool accepted = std::exchange(options.keys.accepts_incomplete, true);
+    start(address, std::move(seeds), std::move(disk));
+    options.keys.accepts_incomplete = accepted;
+  }
+
   void call(const std::string& address,
             const std::function<void(Member&, Member::Output&)>& input) {
     Process& process = processes_.at(address);
@@ -298,7 +306,9 @@ class MemberCluster {
 
 // Three durable members with the seed "a", which rank in the order of their addresses.
 inline void start_three(MemberCluster& cluster) {
-  for (const char* address : {"a", "b", "c"}) {
+  cluster.found("a", {"a"}, Disk{cluster.new_id()});
+  cluster.run(100ms);
+  for (const char* address : {"b", "c"}) {
     cluster.start_durable(address, {"a"});
     cluster.run(100ms);
   }

@@ -36,7 +36,7 @@ TEST_F(MemberPosition, ANewMemberIsNotReadyWithoutTheValuesOfItsPeer) {
 }
 
 TEST_F(MemberPosition, ABusyTopicDoesNotPostponeReadiness) {
-  cluster.start("a", {});
+  cluster.found("a", {});
   cluster.start("b", {"a"});
   for (int i = 0; i < 1000 && !is_ready("b"); ++i, cluster.run(1ms)) cluster.publish("a", "v");
   EXPECT_TRUE(is_ready("b"));

@@ -39,14 +39,44 @@ class MemberReadiness : public testing::Test {
   MemberCluster cluster;
 };
 
-TEST_F(MemberReadiness, AMemberWaitsToBeDialledOnlyIfItsSeedsLeadToItself) {
+TEST_F(MemberReadiness, ANewMemberWaitsToBeDialledUnlessItsSeedsLeadToAnother) {
   cluster.names["own"] = {"c"};
   cluster.start("a", {});
-  EXPECT_LE(run_until_ready("a"), 1ms);
+  EXPECT_EQ(run_until_ready("a"), 5s);
   cluster.start("b", {"b"});
   EXPECT_EQ(run_until_ready("b"), 15s);
   cluster.start("c", {"own"});
   EXPECT_EQ(run_until_ready("c"), 15s);
+  cluster.start("d", {"a"});
+  EXPECT_LT(run_until_ready("d"), 1s);
+  cluster.found("e", {});
+  EXPECT_LE(run_until_ready("e"), 1ms);
+}
+
+TEST_F(MemberReadiness, AFirstMemberWithANewDiskIsDialledInTimeAfterAnyDowntime) {
+  for (const Duration downtime : {Duration(0s), Duration(3s), Duration(27s), Duration(10min)}) {
+    cluster = {};
+    cluster.options.roster.remove_after = 5min;
+    cluster.start_durable("a");
+    cluster.start_durable("b", {"a"});
+    set("a", "k");
+    cluster.run(2min);
+    const NodeId former = cluster.member("a").self();
+    cluster.kill("a");
+    cluster.call("b", [&](Member& at, auto& out) { at.disconnected(former, cluster.now, out); });
+    cluster.run(downtime);
+    cluster.start_durable("a");
+    EXPECT_LT(run_until_ready("a"), 5s);
+    EXPECT_TRUE(has("a", "k"));
+  }
+}
+
+TEST_F(MemberReadiness, ANewcomerDoesNotEndTheWaitToBeDialled) {
+  cluster.start("a", {});
+  cluster.start("b", {"a"});
+  cluster.run(4900ms);
+  EXPECT_FALSE(cluster.member("a").keys().is_readable() || cluster.member("b").keys().is_readable());
+  EXPECT_LT(run_until_ready("b"), 1s);
 }
 
 TEST_F(MemberReadiness, LeavingDoesNotMakeAMemberReady) {
@@ -96,7 +126,7 @@ TEST_F(MemberReadiness, ANameThatListsTheOldMemberLateLosesNoKey) {
 
 TEST_F(MemberReadiness, ARolloutInMemoryThroughTheFirstHostKeepsTheKeys) {
   for (const char* address : {"a", "b", "c"}) cluster.start(address, {"a"});
-  EXPECT_LT(run_until_ready("a"), 1s);
+  EXPECT_EQ(run_until_ready("a"), 15s);
   set("a", "k");
   for (const Duration pause : {1s, 14s, 33s}) {
     cluster.run(pause);

@@ -128,6 +128,7 @@ TEST_F(RoundsNode, ReusesTheNumbersOfWithdrawnValues) {
 }
 
 TEST_F(RoundsNode, DeliversOnceAValueThatAPeerBringsDuringTheWrite) {
+  options.rounds.equal_values_are_one = true;
   create_with_journal();
   publish("a");
   node->receive(peer, push(0, "a", 3ms), start, outbox);

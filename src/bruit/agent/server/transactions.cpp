@@ -14,6 +14,7 @@
 #include "bruit/agent/server/commands.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
+#include "bruit/agent/server/streams/stream_names.h"
 
 namespace bruit::agent {
 namespace {
@@ -65,8 +66,11 @@ class Execution : public std::enable_shared_from_this<Execution> {
   }
 
   static StagedReply stage_one(Stage& stage, const CommandQueue::Request& request) {
-    if (request.command->stage == nullptr) return RunAfterCommit{};
     try {
+      if (request.command->streams != StreamAccess::none) {
+        refuse_keys_as_streams(stage, request.arguments);
+      }
+      if (request.command->stage == nullptr) return RunAfterCommit{};
       return request.command->stage(stage, request.arguments);
     } catch (const UnsupportedWrite& error) {
       stage.server.command_counts().count_refusal(*request.command, error.what());

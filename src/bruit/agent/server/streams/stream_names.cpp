@@ -4,10 +4,25 @@
 #include <vector>
 
 #include "bruit/agent/protocol/fields.h"
+#include "bruit/agent/server/keys/key_access.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
 
 namespace bruit::agent {
+namespace {
+
+// XREAD EXTENDED reads topics, whatever keys exist. A malformed read gets its error when it runs.
+Arguments names_in(Arguments read) {
+  if (!is_word(read[0], "xread")) return read.subspan(1, 1);
+  for (std::size_t index = 1; index < read.size() && !is_word(read[index], "extended"); ++index) {
+    if (is_word(read[index], "streams")) {
+      return read.subspan(index + 1, (read.size() - index - 1) / 2);
+    }
+  }
+  return {};
+}
+
+}  // namespace
 
 bool AddedStreams::prepare(std::size_t pending_log_calls) {
   if (names_.empty()) return true;
@@ -49,12 +64,22 @@ std::optional<std::string> find_stream(const mesh::Mesh& mesh, const AddedStream
   return found != topics.end() ? std::optional(*found) : std::nullopt;
 }
 
-// A read that has waited for the client's writes could see a key that the client sets only later.
 void refuse_key_as_stream(Server& server, Session& session, std::string_view name) {
   const mesh::Mesh& mesh = server.mesh();
   const ClientState& state = session.state();
   if (state.is_executing || !mesh.has_all_keys() || mesh.length(name, state.database) > 0) return;
   if (mesh.get(name, {.space = state.database})) throw CommandError(wrong_type_error);
+}
+
+void refuse_keys_as_streams(Stage& stage, Arguments read) {
+  const mesh::Mesh& mesh = stage.server.mesh();
+  if (!mesh.has_all_keys()) return;
+  const KeyAccess keys(stage);
+  for (const std::string_view name : names_in(read)) {
+    if (mesh.length(name, stage.database) == 0 && !keys.is_stream(name) && keys.get(name)) {
+      throw CommandError(wrong_type_error);
+    }
+  }
 }
 
 }  // namespace bruit::agent

@@ -10,12 +10,11 @@
 #include <string>
 #include <string_view>
 
+#include "bruit/agent/server/command.h"
 #include "bruit/agent/server/topic_map.h"
 #include "bruit/mesh/mesh.h"
 
 namespace bruit::agent {
-
-class Server;
 
 inline constexpr std::string_view wrong_type_error =
     "WRONGTYPE Operation against a key holding the wrong kind of value";
@@ -41,5 +40,7 @@ std::optional<std::string> find_stream(const mesh::Mesh& mesh, const AddedStream
                                        mesh::Space database);
 // Precedes a read of a stream. Throws CommandError if the name is that of a key, and of no topic.
 void refuse_key_as_stream(Server& server, Session& session, std::string_view name);
+// The same for a read that runs only after a commit, when the keys may have changed again.
+void refuse_keys_as_streams(Stage& stage, Arguments read);
 
 }  // namespace bruit::agent
