@@ -71,11 +71,25 @@ TEST_F(MemberReadiness, AFirstMemberWithANewDiskIsDialledInTimeAfterAnyDowntime)
   }
 }
 
+TEST_F(MemberReadiness, AFirstMemberInMemoryIsDialledInTimeAfterItHasLeft) {
+  cluster.start("a", {});
+  cluster.start("b", {"a"});
+  set("a", "k");
+  for (const Duration pause : {61s, 63s, 67s}) {
+    cluster.run(pause);
+    retire("a");
+    cluster.start("a", {});
+    EXPECT_LT(run_until_ready("a"), 2s);
+    ASSERT_TRUE(has("a", "k"));
+  }
+}
+
 TEST_F(MemberReadiness, ANewcomerDoesNotEndTheWaitToBeDialled) {
   cluster.start("a", {});
   cluster.start("b", {"a"});
   cluster.run(4900ms);
-  EXPECT_FALSE(cluster.member("a").keys().is_readable() || cluster.member("b").keys().is_readable());
+  EXPECT_FALSE(cluster.member("a").keys().is_readable() ||
+               cluster.member("b").keys().is_readable());
   EXPECT_LT(run_until_ready("b"), 1s);
 }
 

@@ -99,8 +99,8 @@ ParseStatus RequestParser::parse(std::string_view input, const RequestLimits& li
 
 const RequestLimits& RequestParser::limits_of(std::string_view input,
                                               const RequestLimits& usual) const {
-  constexpr auto names = std::to_array<std::string_view>(
-      {"subscribe", "ssubscribe", "unsubscribe", "sunsubscribe"});
+  constexpr auto names =
+      std::to_array<std::string_view>({"subscribe", "ssubscribe", "unsubscribe", "sunsubscribe"});
   const auto is_named = [&](std::string_view each) { return is_word(name(input), each); };
   return usual.admits_subscriptions && std::ranges::any_of(names, is_named) ? subscription_limits
                                                                             : usual;

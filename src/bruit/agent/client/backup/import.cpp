@@ -123,7 +123,8 @@ int import_keys(const std::string& socket, const ImportOptions& options) {
     return 0;
   }
   Connection connection(socket);
-  if (const auto loading = select_loaded_database(connection, 0)) throw std::runtime_error(*loading);
+  if (const auto loading = select_loaded_database(connection, 0))
+    throw std::runtime_error(*loading);
   catch_stop_signals();
   Importer importer(connection, file);
   if (const int status = importer.run(total); status != 0) {

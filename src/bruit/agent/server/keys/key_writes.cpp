@@ -159,8 +159,7 @@ void key_expire(KeyAccess& keys, Arguments arguments, Writer& reply) {
     refuse_conditions(expiry.expire_command, arguments[3], {"nx", "xx", "gt", "lt"});
     throw CommandError(fmt::format("ERR Unsupported option {}", echoed(arguments[3])));
   }
-  const mesh::Duration ttl =
-      ttl_of(expiry, integer_argument(arguments[2]), expiry.expire_command);
+  const mesh::Duration ttl = ttl_of(expiry, integer_argument(arguments[2]), expiry.expire_command);
   refuse_stream(keys, arguments[1]);
   auto found = keys.get(arguments[1]);
   reply.integer(found ? 1 : 0);

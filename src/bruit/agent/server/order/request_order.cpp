@@ -29,8 +29,8 @@ void RequestOrder::Wait::measure_hold(TurnClock::time_point now) {
 
 void RequestOrder::Wait::read_history() {
   const History& history = *history_;
-  has_lost_track_ = has_lost_track_ || next_write_ < history.first ||
-                    overwritten_.size() > remembered_writes_max;
+  has_lost_track_ =
+      has_lost_track_ || next_write_ < history.first || overwritten_.size() > remembered_writes_max;
   if (has_lost_track_) return overwritten_.clear();
   for (; next_write_ - history.first < history.writes.size(); ++next_write_) {
     const auto& [key, arrival] = history.writes[next_write_ - history.first];

@@ -18,7 +18,8 @@ struct Bound {
   bool is_exclusive = false;
 };
 
-Bound bound_argument(const mesh::Mesh& mesh, std::string_view text, std::uint64_t missing_position) {
+Bound bound_argument(const mesh::Mesh& mesh, std::string_view text,
+                     std::uint64_t missing_position) {
   if (text == "-") return {.cursor = mesh::Cursor::oldest()};
   if (text == "+") return {.cursor = highest_id};
   const bool is_exclusive = text.starts_with('(');
