@@ -84,6 +84,7 @@ TEST_F(MeshTest, InvalidKeysAndAFullMapAreRefusedWithTheirBatch) {
 TEST_F(MeshTest, AMemberWithoutTheWholeStateAcceptsWritesButNoReadsOrDeletes) {
   Options alone = options();
   alone.seeds = {Mesh(options()).address()};
+  alone.accept_incomplete_keys = false;
   Mesh b(alone);
   Lines events;
   const Subscription watch = b.watch([&](const KeyEvent& event) { events.add(text_of(event)); });

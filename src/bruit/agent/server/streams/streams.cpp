@@ -35,9 +35,8 @@ Arguments parse_xread_options(Arguments rest, ReadRequest& request) {
     if (is_word(rest[0], "streams")) return rest.subspan(1);
     std::size_t size = 1;
     if (is_word(rest[0], "count")) {
-      if (const auto count = integer_argument(rest[size++]); count > 0) {
-        request.count = static_cast<std::size_t>(count);
-      }
+      const std::int64_t count = integer_argument(rest[size++]);
+      request.count = count > 0 ? static_cast<std::size_t>(count) : ReadRequest().count;
     } else if (is_word(rest[0], "block")) {
       request.block = block_argument(rest[size++]);
     } else if (is_word(rest[0], "extended")) {
