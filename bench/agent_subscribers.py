@@ -54,7 +54,8 @@ def measure(program: Path, command: str, count: int) -> float:
             subscribers.append((subscriber, expected))
         for subscriber, expected in subscribers:
             receive(subscriber, expected)
-        return cpu_seconds(agent.process.pid) - before
+        seconds = cpu_seconds(agent.process.pid) - before
+    return seconds
 
 
 def main() -> int:

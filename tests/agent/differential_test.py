@@ -37,7 +37,8 @@ GRAMMAR: dict[str, list[str]] = {
     "PEXPIREAT <key> <ms-at>": [], "FLUSHDB ...": ["SYNC", "ASYNC"], "FLUSHALL ...": ["SYNC", "ASYNC"],
     "XADD <stream> * <field> <value>": [], "XLEN <stream>": [],
     "XADD <stream> ... <new-id> <field> <value> <field> <value>": [
-        "NOMKSTREAM", "MAXLEN <count>", "MAXLEN = <count>", "MAXLEN ~ 1000", "MINID <id>", "MINID ~ 0", "LIMIT <count>"],
+        "NOMKSTREAM", "MAXLEN <count>", "MAXLEN = <count>", "MAXLEN ~ 1000", "MINID <id>", "MINID ~ 0",
+        "LIMIT <count>"],
     "XRANGE <stream> <bound> <bound> ...": ["COUNT <count>"], "XRANGE <stream> <bound> +": [],
     "XREVRANGE <stream> <bound> <bound> ...": ["COUNT <count>"], "XREVRANGE <stream> <bound> -": [],
     "XREAD ... STREAMS <stream> <id>": ["COUNT <count>", "BLOCK 1"], "XREAD STREAMS <stream> <stream> <id> $": [],

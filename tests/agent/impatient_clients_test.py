@@ -35,7 +35,8 @@ class ImpatientClient:
         plain: tuple[list[Command], str] = [("SET", key, value)], value
         return self.random.choice([
             plain, plain, ([("MSET", "other", 1, key, value)], value), ([("SET", key, value, "EX", 9000)], value),
-            ([("DEL", key)], ABSENT), ([("MULTI",), ("PUBLISH", "t", key), ("SETEX", key, 9000, value), ("EXEC",)], value)])
+            ([("DEL", key)], ABSENT),
+            ([("MULTI",), ("PUBLISH", "t", key), ("SETEX", key, 9000, value), ("EXEC",)], value)])
 
     def is_acknowledged(self, commands: list[Command]) -> bool:
         try:
