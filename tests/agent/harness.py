@@ -150,7 +150,7 @@ class Agent:
 
     def implied_flags(self):
         """Unless a test asks for it, the first agent of a cluster does not wait 5 s to be dialled."""
-        storage = [] if "--data-dir" in self.flags else ["--in-memory"]
+        storage = [] if any(str(flag).startswith("--data-dir") for flag in self.flags) else ["--in-memory"]
         return storage if self.awaits_peers or "--join" in self.flags else [*storage, "--map-accept-incomplete"]
 
     def start(self):
@@ -203,6 +203,10 @@ class Agent:
             wait_for(matches)
         except AssertionError:
             self.test.fail(f"agent {self.name} has {found}; expected {expected}. Its log:\n{self.log.read_text()}")
+
+    def wait_for_clients(self, count):
+        """The count includes the connection that asks, which reads no key."""
+        wait_for(lambda: f"connected_clients:{count}\r" in self.call("INFO", "clients"), "the end of the sessions")
 
     def client(self):
         return self.test.connect(self.socket)
