@@ -31,9 +31,10 @@ markdown_extensions:
 nav:
   - Overview: index.md
   - The broadcast:
-      - Start here: broadcast.md
-      - workbench/usual-solutions.md
-      - internals/pictures.md
+      - Start here: broadcast/README.md
+      - broadcast/classic.md
+      - The protocol rounds: broadcast/rounds.md
+      - Sources and programs: challenges.md
       - The protocol in detail: internals/protocol.md
       - workbench/simulator.md
   - Installation: install.md

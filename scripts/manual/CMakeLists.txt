@@ -1,6 +1,6 @@
 # The generated tables and pictures of the manual. They need only the programs that ./run builds.
 
-# cmake --build build/release --target pictures draws the pictures of docs/internals/pictures.md again, from runs of the simulator.
+# cmake --build build/release --target pictures draws the pictures of docs/broadcast/rounds.md again, from runs of the simulator.
 find_package(Python3 COMPONENTS Interpreter)
 if(Python3_FOUND)
   add_custom_target(pictures

@@ -21,7 +21,7 @@ PLACES = {
     "workbench/findings": (690, 9), "workbench/judge": (CENTRE, 11),
     "workbench/report": (565, 12), "workbench/simulator": (CENTRE, 13), "workbench/runs": (CENTRE, 14),
     "application": (130, 15.4), "simulation": (330, 15.4), "serve": (640, 15.4), "playground": (720, 16.4),
-    "cli": (CENTRE, 17.4), "terminal": (930, 3),
+    "cli": (CENTRE, 17.4), "terminal": (930, 3), "flag_parsers": (930, 4), "node_program": (930, 14.8),
 }
 WIDE = {"core": 980}
 NOTES = {"core": "core: broadcast as state machines, without clock, randomness or I/O"}

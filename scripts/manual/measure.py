@@ -2,7 +2,8 @@
 """Rerun measurements, and rewrite their sections of docs/benchmarks.md and of other pages.
 
 A section is the text between `<!-- measured: NAME -->` and `<!-- end -->`. It is replaced only after its measurement
-has succeeded. The sections fidelity, hunt and speed need an idle machine, and example needs virtual time.
+has succeeded. The sections fidelity, hunt and speed need an idle machine. The sections example, forwarding and
+batch-timeouts need virtual time.
 """
 import argparse
 import csv
@@ -60,13 +61,14 @@ class Bench:
     def seeds(self, default: int) -> str:
         return f"0..{(self.seed_count or default) - 1}"
 
-    def run(self, command: str) -> Output:
+    def run(self, command: str, may_fail: bool = False) -> Output:
+        """With `may_fail`, status 1 is a result too."""
         print(f"  {command}", file=sys.stderr, flush=True)
         before = os.times()
         ended = subprocess.run(shlex.split(command), cwd=self.scratch, env=self.environment, capture_output=True,
                                text=True, check=False)
         after = os.times()
-        if ended.returncode != 0:
+        if ended.returncode not in (0, int(may_fail)):
             raise MeasurementError(f"`{command}` exited with status {ended.returncode}:\n{ended.stderr[-2000:]}")
         cpu_seconds = after.children_user + after.children_system - before.children_user - before.children_system
         return Output(ended.stdout, ended.stderr, cpu_seconds)
@@ -146,23 +148,20 @@ def delays(bench: Bench) -> list[str]:
 
 
 def example(bench: Bench) -> list[str]:
-    command = "bruit challenge {} --virtual-time --seed 1 {}"
-    simple = f"--bin {BIN}/simple-broadcast-3e"
+    command = f"bruit challenge {{}} --virtual-time --seed 1 --bin {BIN}/{{}}"
     rows, panels = [], []
-    for challenge, name, flags in (("3d", "a tree", "--strategy tree"), ("3d", "batches through a hub", simple),
-                                   ("3d", "bruit's rounds", "--strategy rounds"),
-                                   ("3e", "a tree with batches", "--strategy batched-tree"),
-                                   ("3e", "batches through a hub", simple),
-                                   ("3e", "bruit's rounds", "--strategy rounds")):
-        results = bench.document(command.format(challenge, flags))[0]["results"]
-        rows.append([challenge, name, f"`{flags}`", *summarise_test(results)])
+    for challenge, name, program in (("3d", "classic", "classic-broadcast"), ("3d", "rounds", "broadcast-3d"),
+                                     ("3e", "classic", "classic-broadcast -- 200"), ("3e", "rounds", "broadcast-3e")):
+        results = bench.document(command.format(challenge, program))[0]["results"]
+        rows.append([challenge, name, f"`{program}`", *summarise_test(results)])
         if challenge == "3d":
-            panels.append(comparison.Panel(name, "rounds" in flags, results["net"]["servers"]["msgs-per-op"],
+            panels.append(comparison.Panel(name, name == "rounds", results["net"]["servers"]["msgs-per-op"],
                                            results["workload"]["stable-latencies"]["1"],
                                            (bench.scratch / "store/latest/trace.jsonl.gz").resolve()))
     caption = "One second of challenge 3d. Each row is one of 25 nodes, and each line a message. The limit is 600 ms."
     (DOCS / "pictures/comparison.svg").write_text(comparison.draw(panels, caption))
-    return [table(["challenge", "solution", "flags", *TEST_HEAD], rows), f"`{command.format('CHALLENGE', 'FLAGS')}`"]
+    return [table(["challenge", "solution", "program", *TEST_HEAD], rows),
+            f"`{command.format('CHALLENGE', 'PROGRAM')}`"]
 
 
 def main_faults(results: str) -> str:
@@ -222,7 +221,7 @@ BASELINE_HEAD = ["messages per operation", "median latency", "maximum latency"]
 BASELINE_METHOD = ". Messages and medians are means over the runs, and a maximum is that of the worst run"
 
 
-def usual_solutions(bench: Bench) -> list[str]:
+def strategies(bench: Bench) -> list[str]:
     command = "bruit sim --challenge {} --strategy {} --seeds " + bench.seeds(30)
     rows = []
     for challenge, strategy in (("3a", "flood"), ("3b", "flood"), ("3c", "reliable-flood"), ("3d", "reliable-flood"),
@@ -234,11 +233,33 @@ def usual_solutions(bench: Bench) -> list[str]:
             f"`{command.format('CHALLENGE', 'STRATEGY')}`{BASELINE_METHOD}"]
 
 
+def summarise_program(bench: Bench, command: str, seeds: int) -> Row:
+    """As summarise_baseline(), for a `bruit challenge` command that has the word SEED."""
+    runs = []
+    for seed in range(bench.seed_count or seeds):
+        words = command.replace("SEED", f"{seed} --no-report --no-trace --json -")
+        (outcome,) = json.loads(bench.run(words, may_fail=True).stdout)
+        net, latencies = outcome["results"]["net"], outcome["results"]["workload"]["stable-latencies"]
+        runs.append({"passed": json.dumps(outcome["passed"]), "msgs_per_op_servers": net["servers"]["msgs-per-op"],
+                     "msgs_per_op_all": net["all"]["msgs-per-op"], "stable_median_ms": latencies["0.5"],
+                     "stable_max_ms": latencies["1"]})
+    return summarise_baseline(runs, outcome["challenge"])
+
+
+def forwarding(bench: Bench) -> list[str]:
+    command = f"bruit challenge 3c --bin {BIN}/simple-broadcast-3c --topology total --virtual-time --seed SEED"
+    rows = [[name, *summarise_program(bench, command + flag, 30)]
+            for name, flag in (("with forwarding", ""), ("without forwarding", " -- --no-forwarding"))]
+    return [table(["3c", *BASELINE_HEAD, "passes"], rows),
+            f"`{command}`, without and with `-- --no-forwarding`, for the seeds {bench.seeds(30)}{BASELINE_METHOD}"]
+
+
 def batch_timeouts(bench: Bench) -> list[str]:
-    command = "bruit sim --challenge 3e --strategy batched-tree --flush-interval {} --seeds " + bench.seeds(30)
-    rows = [[milliseconds(timeout), *summarise_baseline(bench.rows(command.format(f"{timeout}ms")), "3e")]
-            for timeout in (10, 25, 50, 100, 150, 200, 250, 300, 400, 500)]
-    return [table(["timeout", *BASELINE_HEAD, "passes 3e"], rows), f"`{command.format('TIMEOUT')}`{BASELINE_METHOD}"]
+    command = f"bruit challenge 3e --bin {BIN}/classic-broadcast --virtual-time --seed SEED -- {{}}"
+    rows = [[milliseconds(timeout), *summarise_program(bench, command.format(timeout), 3)]
+            for timeout in (10, 50, 100, 150, 250, 300, 500)]
+    return [table(["timeout", *BASELINE_HEAD, "passes 3e"], rows),
+            f"`{command.format('TIMEOUT')}` for the seeds {bench.seeds(3)}{BASELINE_METHOD}"]
 
 
 def frontier(bench: Bench) -> list[str]:
@@ -328,11 +349,11 @@ def speed(bench: Bench) -> list[str]:
 SECTIONS: dict[str, Callable[[Bench], list[str]]] = {
     "messages": messages, "delays": delays, "example": example, "faults": faults, "frontier": frontier,
     "batch-timeout": batch_timeout, "fidelity": fidelity, "hunt": hunt, "speed": speed, "overload": overload,
-    "usual-solutions": usual_solutions, "batch-timeouts": batch_timeouts, "replay": replay,
+    "strategies": strategies, "forwarding": forwarding, "batch-timeouts": batch_timeouts, "replay": replay,
 }
 # All other sections are in bench/README.md.
-PAGES = {"messages": "docs/benchmarks.md",
-         "usual-solutions": "docs/workbench/usual-solutions.md", "batch-timeouts": "docs/workbench/usual-solutions.md"}
+PAGES = {"messages": "docs/benchmarks.md", "strategies": "docs/workbench/simulator.md",
+         "forwarding": "docs/broadcast/classic.md", "batch-timeouts": "docs/broadcast/classic.md"}
 
 
 def split_page(page: str, name: str) -> tuple[str, str]:

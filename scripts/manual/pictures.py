@@ -1,4 +1,4 @@
-"""Draws the pictures of docs/internals/pictures.md: pictures.py BRUIT FOLDER.
+"""Draws the pictures of docs/broadcast/rounds.md: pictures.py BRUIT FOLDER.
 
 Each is a run of `bruit sim` with a schedule of its own, drawn from its trace: a line for each node, time
 to the right, an arrow for each message between nodes.

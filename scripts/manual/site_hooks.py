@@ -14,7 +14,8 @@ from mkdocs.structure.files import File, Files  # type: ignore
 ROOT = Path(__file__).resolve().parents[2]
 # By their path in the repository, the addresses of what the site has from outside docs/.
 ADDED = {"README.md": "index.md", "CHANGELOG.md": "changelog.md", "CONTRIBUTING.md": "contributing.md",
-         "SECURITY.md": "security.md", "bench/README.md": "experiments.md", "scripts/manual/site.css": "site.css"}
+         "SECURITY.md": "security.md", "bench/README.md": "experiments.md",
+         "challenges/README.md": "challenges.md", "scripts/manual/site.css": "site.css"}
 DECISIONS = "docs/internals/decisions"
 # A code block or a code span, which has no links, or else a link.
 CODE_OR_LINK = re.compile(r"^ *```.*?^ *```|`[^`\n]+`|(?P<text>!?\[(?:`[^`\n]+`|[^\[\]])*\])\((?P<address>[^)\s]+)\)",

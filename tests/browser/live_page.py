@@ -67,6 +67,101 @@ class LivePageTests:
         """The button of the chosen nodes; then the new run has come."""
         self.after_new_run(lambda: self.driver.find_element(By.XPATH, f"//*[@id='chosen']/button[text()='{text}']").click())
 
+    def button(self, text):
+        return self.driver.find_elements(By.XPATH, f"//*[@id='chosen']/button[text()='{text}']")
+
+    def copy_box(self, name):
+        return self.js(f"document.getElementById('{name}').value")
+
+    def holders(self, cluster, time):
+        """How many nodes the picture of a cluster says to have the followed value, or "everywhere"."""
+        return self.driver.execute_script("""const [cluster, time] = arguments;
+            const context = document.querySelector(`#${cluster} canvas`).getContext('2d');
+            const texts = [];
+            context.fillText = (text) => texts.push(text);
+            const slider = document.getElementById('time');
+            slider.value = time;
+            slider.dispatchEvent(new Event('input'));
+            delete context.fillText;
+            return texts.join('|').match(/everywhere|on \\d+ of \\d+/)[0];""", cluster, time)
+
+    def test_blames_the_cluster_that_loses_values_in_a_crash(self):
+        self.start("#schedule=8s kill n0&schedule=8s restart n0")
+        lost = self.figure("Values lost", 0)
+        self.assertGreater(int(lost), 300, "n0 had two thirds of 600 values")
+        self.assertIn(f"tree loses {lost} values", self.text("#verdict"))
+        self.assertIn(f"{lost} lost", self.text("#left"))
+        self.assertRegex(self.figure("Verdict", 0), "^failed")
+        self.assertEqual((self.figure("Values lost"), self.figure("Verdict")), ("0", "passed"))
+        self.assertNotIn("rounds loses", self.text("#verdict"))
+
+    def test_a_crash_takes_the_values_from_a_node(self):
+        self.start("#nodes=5&schedule=8s kill n0&schedule=8.5s restart n0")
+        Select(self.driver.find_element(By.ID, "value")).select_by_value("3")
+        self.assertEqual([self.holders("left", time) for time in (7e6, 8.2e6, 11e6)],
+                         ["everywhere", "on 4 of 5", "on 4 of 5"])
+        self.assertEqual([self.holders("right", time) for time in (8.2e6, 11e6)], ["on 4 of 5", "everywhere"])
+
+    def test_a_value_that_was_never_acknowledged_is_not_lost(self):
+        self.start("#nodes=5&left=rounds&deadline=10000&schedule=0s kill n4&schedule=3s restart n4")
+        self.assertIn("Nothing is lost", self.text("#verdict"))
+        self.assertNotRegex(self.text("#right"), "lost|not delivered")
+
+    def test_a_fault_shows_at_once_between_two_microseconds(self):
+        self.start("#nodes=5")
+        self.choose_node(1)
+        self.js("document.getElementById('time').step = 'any'")  # Playing leaves such times.
+        for time, pressed, offered in ((2000000.7, "Kill", "Restart"), (3000000.5, "Restart", "Kill"),
+                                       (4000000.9, "Pause node", "Resume")):
+            self.set_time(time)
+            self.press(pressed)
+            self.assertTrue(self.button(offered), time)
+
+    def test_offers_a_link_that_repeats_the_page(self):
+        self.start("#nodes=7&latency_ms=30&faults=partition&left=flood")
+        self.set_time(2e6)
+        self.choose_node(1)
+        self.press("Kill")
+        traces, link = [self.figure("Trace hash", column) for column in (0, 1)], self.copy_box("link")
+        self.js("document.getElementById('details').open = true")
+        self.driver.find_element(By.ID, "copy_link").click()
+        wait_for(self.driver, "document.querySelector('#copy_link + span').textContent !== ''")
+        self.driver.get("about:blank")
+        self.driver.get(link)
+        wait_for(self.driver, "document.documentElement.dataset.ready === 'true'", 30)
+        self.assertEqual([self.figure("Trace hash", column) for column in (0, 1)], traces)
+
+    def test_keeps_the_faults_when_the_scene_changes(self):
+        self.start("#nodes=5")
+        self.set_time(4e6)
+        self.choose_node(4)
+        self.press("Kill")
+        for name, value, fits in (("seconds", 8, True), ("seed", 2, True), ("nodes", 6, True), ("nodes", 3, False),
+                                  ("nodes", 5, True), ("seconds", 3, False), ("seconds", 6, True),
+                                  ("faults", "partition", True)):
+            self.after_new_run(lambda: self.enter(name, value))
+            self.assertEqual("kill n4" in self.schedule(), fits, (name, value))
+            self.assertEqual("leaves out: 4s kill n4" in self.text("#omitted"), not fits, (name, value))
+            self.assertEqual(self.text("#error"), "")
+
+    def test_shows_a_flood_whose_load_ends_before_a_fault(self):
+        self.start("#schedule=8s kill n0")
+        strategy = Select(self.driver.find_element(By.CSS_SELECTOR, "#left select"))
+        self.after_new_run(lambda: strategy.select_by_value("reliable-flood"))
+        self.assertEqual(self.text("#error"), "")
+        self.assertIn("8s kill n0. The page has shortened the load", self.text("#omitted"))
+        self.after_new_run(lambda: strategy.select_by_value("tree"))
+        self.assertIn("kill n0", self.schedule())
+
+    def test_the_arrow_keys_move_the_deadline(self):
+        self.start("#nodes=5&deadline=990")
+        slider = self.driver.find_element(By.ID, "deadline")
+        for key, deadline in ((Keys.ARROW_RIGHT, 1000), (Keys.ARROW_UP, 1100), (Keys.ARROW_LEFT, 1000),
+                              (Keys.ARROW_DOWN, 990), (Keys.ARROW_LEFT, 980)):
+            slider.send_keys(key)
+            wait_for(self.driver, f"new URLSearchParams(location.hash.slice(1)).get('deadline') === '{deadline}'", 30)
+        self.assertEqual(self.text("#deadline_text"), "980 ms")
+
     def test_says_at_once_what_it_is_about(self):
         self.start()
         self.assertIn("How late is too late?", self.text("h1"))
@@ -186,7 +281,7 @@ class LivePageTests:
 
     def test_does_not_praise_a_cluster_that_is_dead(self):
         self.start("#nodes=2")
-        for time, told in ((2e6, "But tree does not deliver"), (0, "tree sent nothing")):
+        for time, told in ((2e6, "But tree loses"), (0, "tree sent nothing")):
             self.set_time(time)
             for node in (0, 1):
                 self.choose_node(node)

@@ -2,13 +2,17 @@
 
 Usage: serve_test.py BRUIT [unittest arguments]
 """
+import csv
 import os
+import random
 import re
+import shlex
 import shutil
 import subprocess
 import sys
 import tempfile
 import unittest
+import urllib.parse
 
 from selenium.webdriver.common.by import By
 
@@ -23,6 +27,18 @@ def start_server(store):
     """The process, the address it answers at, and the query with its token."""
     server = subprocess.Popen([BRUIT, "serve", "--port", "0", "--store", store], stdout=subprocess.PIPE, text=True)
     return server, *re.match(r"(http://\S+)/(\?token=\w+)  runs in", server.stdout.readline()).groups()
+
+
+def random_faults(generator, nodes, seconds):
+    """Lines of a schedule, as the buttons of the live page write them."""
+    lines = []
+    for _ in range(generator.randint(1, 4)):
+        a, b = (f"n{node}" for node in generator.sample(range(nodes), 2))
+        faults = generator.choice([(f"kill {a}", f"restart {a}"), (f"pause {a}", f"resume {a}"),
+                                   (f"cut {a} <-> {b}", f"mend {a} <-> {b}"), (f"cut {a} -> {b}", f"mend {a} <-> {b}")])
+        times = sorted(generator.sample(range(seconds * 1_000_000), generator.randint(1, 2)))
+        lines += [f"{time}us {fault}" for time, fault in zip(times, faults, strict=False)]
+    return lines
 
 
 class ServeTest(LivePageTests, unittest.TestCase):
@@ -60,6 +76,42 @@ class ServeTest(LivePageTests, unittest.TestCase):
     def open_live(self, address_part):
         self.driver.get("about:blank")  # a new part of an address alone loads nothing
         self.open("/live" + address_part)
+
+    def assert_agrees_with_sim(self, column):
+        """Runs the command that the page offers for a cluster, and returns whether that cluster has passed."""
+        command = self.copy_box(("left_command", "right_command")[column])
+        ended = subprocess.run(["sh", "-c", command.replace("bruit sim", shlex.quote(BRUIT) + " sim --csv -", 1)],
+                               capture_output=True, text=True, timeout=120, check=False)
+        status = {"passed": 0, "failed": 1, "unknown": 2}[self.figure("Verdict", column).partition(":")[0]]
+        self.assertEqual(ended.returncode, status, command + ended.stderr)
+        self.assertNotIn("without effect", ended.stderr)
+        (run,) = csv.DictReader(ended.stdout.splitlines())
+        shown = [self.figure(name, column).replace(",", "")
+                 for name in ("Trace hash", "Values lost", "Values lost with their only holder")]
+        self.assertEqual(shown, [run["trace_hash"], run["lost"], run["died"]], command)
+        return status == 0
+
+    def test_offers_commands_that_repeat_the_scene(self):
+        for address in ("#schedule=8s kill n0&schedule=8s restart n0",
+                        "#nodes=7&rate=33.3&latency_ms=12.5&distribution=exponential&seconds=4.25&seed=9&faults=chaos"
+                        "&network=maelstrom&deadline=330&median_latency_ms=200&left=batched-tree&flush_ms=70"):
+            self.start(address)
+            for column in 0, 1:
+                self.assert_agrees_with_sim(column)
+
+    def test_agrees_with_sim_on_random_schedules(self):
+        scene = {"nodes": 5, "rate": 20, "seconds": 6, "flush_ms": 100}
+        self.start("#" + urllib.parse.urlencode(scene))
+        generator, verdicts = random.Random(1), set()
+        for _ in range(50):
+            faults = random_faults(generator, scene["nodes"], scene["seconds"])
+            for strategies in ("flood", "reliable-flood"), ("tree", "batched-tree"), ("flood", "rounds"):
+                address = urllib.parse.urlencode({**scene, "left": strategies[0], "right": strategies[1],
+                                                  "schedule": faults}, doseq=True)
+                self.driver.execute_script("location.hash = arguments[0]", address)
+                wait_for(self.driver, f"document.getElementById('right_command').value.includes('y {strategies[1]} ')")
+                verdicts |= {self.assert_agrees_with_sim(column) for column in (0, 1)}
+        self.assertEqual(verdicts, {True, False})
 
     def test_shows_only_the_live_page_without_the_token(self):
         self.open("/live")

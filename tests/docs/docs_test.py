@@ -25,7 +25,7 @@ A comment before a block says more, with commas between:
     <!-- test: from PATH -->     no commands: each paragraph of the block stands in that file, but for white space and comments
     <!-- test: exit 1 -->        how the last command of the block ends; 0 unless it says so
     <!-- test: numbers vary -->  a word with a digit, but no lone digit, stands for any text: other versions give other runs
-    <!-- test: maelstrom -->     `bruit test` runs the flags of each `./maelstrom test`, in virtual time and with 1 s of load
+    <!-- test: maelstrom -->     `maelstrom/maelstrom test` runs as `bruit test`, in virtual time and with 1 s of load
     <!-- test: not here, WHY --> is not run
     <!-- test: needs virtual time -->  is not run where that is unavailable. Other blocks run without --virtual-time there
     <!-- test: needs program go -->    is not run where that program is missing
@@ -265,7 +265,7 @@ class Tester:
             wanted = int(block.marked("exit") or 0) if command == commands[-1][1] else 0
             if block.marked("maelstrom") is not None:
                 command = re.sub(r"--time-limit \d+", "--time-limit 1", command)
-                command = command.replace("./maelstrom test", "bruit test --virtual-time --seed 1 --no-report --no-trace")
+                command = command.replace("maelstrom/maelstrom test", "bruit test --virtual-time --seed 1 --no-report --no-trace")
             if block.patterns:
                 self.command_with_pattern(block, index, wanted, folder)
                 continue
@@ -381,7 +381,7 @@ def main():
     arguments = [argument for argument in sys.argv[1:] if not argument.startswith("--")]
     source, binaries = (Path(argument).resolve() for argument in arguments[:2])
     slow = "only" if "--slow" in sys.argv else "all" if "--all" in sys.argv else "no"
-    pages = arguments[2:] or ["README.md", "examples/README.md", *sorted(str(page.relative_to(source)) for page in (source / "docs").rglob("*.md"))]
+    pages = arguments[2:] or ["README.md", "challenges/README.md", "examples/README.md", *sorted(str(page.relative_to(source)) for page in (source / "docs").rglob("*.md"))]
     if "--tables" in sys.argv:
         pages = []
     tester = Tester(source, binaries, slow)

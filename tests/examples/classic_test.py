@@ -1,6 +1,8 @@
 """The messages that the program classic-broadcast sends: its tree is the pictured one, and it retransmits.
 
-    classic_test.py PROGRAM
+Its roles also refuse the mistake that its tutorial shows.
+
+    classic_test.py PROGRAM COMPILER
 """
 import json
 import re
@@ -10,7 +12,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PROGRAM = sys.argv.pop(1)
+PROGRAM, COMPILER = sys.argv.pop(1), sys.argv.pop(1)
 NODES = [f"n{number}" for number in range(25)]
 BATCH = {"type": "batch", "messages": [7]}
 
@@ -45,7 +47,7 @@ class ClassicBroadcast(unittest.TestCase):
     def test_its_tree_is_the_pictured_one(self):
         children = {node: children_of(node) for node in NODES}
         links = {frozenset((node, child)) for node in NODES for child in children[node]}
-        for path in "docs/workbench/usual-solutions.md", "challenges/broadcast/classic_broadcast.cpp":
+        for path in "docs/broadcast/classic.md", "challenges/broadcast/classic_broadcast.cpp":
             self.assertEqual(links, pictured_links(path), path)
         self.assertEqual(set(NODES).difference(*children.values()), {"n12"})
         self.assertEqual(sum(len(each) ** 2 for each in children.values()), 52)
@@ -58,6 +60,19 @@ class ClassicBroadcast(unittest.TestCase):
                 batch = next(batches(leaf.stdout))
                 self.assertEqual((batch["dest"], batch["body"]["messages"]), ("n12", [7]))
             leaf.terminate()
+
+    def test_the_mistake_of_the_tutorial_does_not_compile(self):
+        source = (ROOT / "challenges/broadcast/classic_broadcast.cpp").read_text()
+        types = "".join(re.findall(r"(?m)^#include <.*\n|^using Names .*\n|^  enum class Source .*\n", source))
+        types += source[source.index("class Batcher"):source.index("Role role_of(")]
+        mistake = re.search(r"(?ms)^void pass_on.*?^}", (ROOT / "docs/broadcast/classic.md").read_text())[0]
+
+        def compiled(function):
+            return subprocess.run([COMPILER, "-std=c++20", "-fsyntax-only", "-xc++", "-"], capture_output=True,
+                                  input=f"{types}Batcher batcher_;\n{function}\n", text=True, check=False)
+
+        self.assertRegex(compiled(mistake).stderr, "no member named .root.")
+        self.assertEqual(compiled(mistake.replace("Root&", "Leaf&")).returncode, 0)
 
 
 if __name__ == "__main__":

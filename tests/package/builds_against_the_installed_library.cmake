@@ -32,6 +32,10 @@ endif()
 # The installed command has its reference nodes with it.
 run("${CMAKE_COMMAND}" --install "${BUILD}" --prefix "${prefix}" --component programs)
 run("${CMAKE_COMMAND}" -E chdir "${WORK}" "${prefix}/bin/bruit" challenge 1)
+foreach(solution classic-broadcast broadcast-3a)
+  run("${CMAKE_COMMAND}" -E chdir "${WORK}" "${prefix}/bin/bruit" test --bin "${prefix}/bin/${solution}" --node-count 1
+      --time-limit 1 --rate 50 --recovery 0 --seed 1)
+endforeach()
 
 run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${SOURCE}/tests/package/every_library" -B "${WORK}/every_library"
     "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" ${plain})

@@ -176,6 +176,24 @@ TEST(LiveRun, IsRefusedIfItsFaultsWouldFillTheMemory) {
   EXPECT_THAT(refusal(json::serialize(request)), HasSubstr("too many links"));
 }
 
+TEST(LiveRun, LeavesOutTheOwnFaultsThatTheSceneCannotHave) {
+  const auto live = run(R"({"nodes": 3, "seconds": 5, "own_faults": [
+      "2s restart n1", "scenario 1\n1s kill n1\n3s cut n0 -> n7\n", "5s kill n0"]})");
+  EXPECT_EQ(live.at("omitted_faults"), json::parse(R"(["3s cut n0 -> n7", "5s kill n0"])"));
+  EXPECT_EQ(live.at_pointer("/faults/0/text").as_string(), "kill n1");
+  EXPECT_EQ(live.at_pointer("/faults/1/text").as_string(), "restart n1");
+  EXPECT_EQ(live.at("crashes"), json::parse(R"({"at": [1000000], "node": [1]})"));
+  EXPECT_THAT(refusal(R"({"own_faults": ["1s explode n0"]})"), HasSubstr("explode"));
+  EXPECT_THAT(refusal(R"({"own_faults": "1s kill n0"})"), HasSubstr("a list of strings"));
+}
+
+TEST(LiveRun, CountsTheValuesThatARestartedNodeLacksAsLost) {
+  const auto live = run(R"({"strategy": "tree", "seconds": 12,
+                            "own_faults": ["8s kill n0", "8s restart n0"]})");
+  EXPECT_EQ(live.at_pointer("/figures/outcome").as_string(), "failed");
+  EXPECT_GT(live.at_pointer("/figures/lost").as_int64(), 300);
+}
+
 TEST(LiveRun, HasNoDisksToBreak) {
   EXPECT_THAT(refusal(R"({"nodes": 3, "schedule": "scenario 1\n1s wipe n1\n"})"),
               HasSubstr("these nodes have no disks"));

@@ -29,6 +29,8 @@ class Node:
         self.peers = names[4 * index + 1:4 * index + 5] + ([names[(index - 1) // 4]] if index else [])
         if BUG == "storm":
             self.peers = [peer for peer in names if peer != name][:4]
+        if BUG == "circle":
+            self.peers = [names[(index + 1) % len(names)]]
         self.queued = {peer: set() for peer in self.peers}
 
     def learn(self, values, source):
@@ -37,7 +39,7 @@ class Node:
         for peer in self.peers:
             if peer == source:
                 continue
-            if BUG == "storm":
+            if BUG in ("storm", "circle"):
                 self.send(peer, type="relay", values=values)
             elif BUG == "overwrites-queue" and new:
                 self.queued[peer] = set(new)

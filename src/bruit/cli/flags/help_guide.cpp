@@ -66,7 +66,7 @@ std::vector<terminal::CommandGuide> command_guides() {
        "bruit replay findings/*.txt --bin ./node --junit replay.xml -- {node}\n",
        strategies_topic, "bruit sim"},
       {"bruit serve", "",
-       "# Serve ./store at http://127.0.0.1:8080/\n"
+       "# Serve ./store on port 8080, and print the URL with its token\n"
        "bruit serve\n"
        "# Serve another store on another port\n"
        "bruit serve --port 9000 --store some/store\n"},

@@ -167,7 +167,8 @@ HuntSetup::HuntSetup(CLI::App& command)
       ->excludes("--real-time");
   command
       .add_flag("--virtual-time", needs_virtual_time_,
-                "Insist on virtual time, which is the default")
+                "Run every test in virtual time, or refuse to start. By default, a few tests "
+                "of a node program have real threads")
       ->excludes("--real-time", "--skip-waiting");
   sockets_.add_to(command, {"--real-time", "--skip-waiting"});
   command.add_flag("--keep-going", keep_going_,

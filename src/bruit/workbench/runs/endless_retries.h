@@ -4,7 +4,7 @@
 // every acknowledgement gets through. Periodic gossip repeats its messages too, but is no retry.
 // A message that keeps arriving therefore counts only if one of these holds:
 //
-// * It keeps its msg_id, although its link does not use a single msg_id for everything.
+// * It keeps its msg_id, although other requests of its type have other ones.
 // * It gets no reply, although earlier requests of its type did.
 // * Its link repeats more different bodies than there are nodes.
 #pragma once

@@ -12,6 +12,10 @@ namespace bruit::workbench {
 StormGuard::StormGuard(Engine& engine, const MessageGrowth& growth, OnStorm on_storm)
     : engine_(engine), growth_(growth), on_storm_(std::move(on_storm)) {}
 
+void StormGuard::on_received(const Packet& packet, Time /*now*/) {
+  if (packet.source.is_node()) ++received_;
+}
+
 void StormGuard::on_sent(const Packet& packet) {
   constexpr std::uint64_t messages_between_checks = 1000;
   // These take a few seconds, and are more than any reference solution sends.
@@ -26,11 +30,11 @@ void StormGuard::on_sent(const Packet& packet) {
   if (most.count < notice_min || most.count < notice_per_operation * operations) return;
   if (on_storm_) std::exchange(on_storm_, {})(most, operations);
 
-  if (!engine_.options().virtual_time || most.count < allowance || engine_.early_end()) return;
+  if (!engine_.options().virtual_time || received_ < allowance || engine_.early_end()) return;
   const std::uint64_t nodes = engine_.options().nodes.size();
   const std::uint64_t per_operation = ConductLog::storm_per_operation_and_node * nodes * nodes;
   const bool grows_exponentially = growth_.finding(engine_).has_value();
-  if (!grows_exponentially && most.count < allowance + per_operation * operations) return;
+  if (!grows_exponentially && received_ < allowance + per_operation * operations) return;
   engine_.end_early(
       {EarlyEnd::Kind::over_budget,
        fmt::format("The test was stopped, because the nodes sent {} messages for {}. Check that a "

@@ -21,12 +21,16 @@ class StormGuard final : public EventLog {
   StormGuard(Engine& engine, const MessageGrowth& growth, OnStorm on_storm);
 
   void on_sent(const Packet& packet) override;
+  void on_received(const Packet& packet, Time now) override;
 
  private:
   Engine& engine_;
   const MessageGrowth& growth_;
   OnStorm on_storm_;  // empty once it has been called
   std::uint64_t sent_ = 0;
+  // Only these can stop a test. A correct node may retry very often into a partition, which drops
+  // those messages, and is quiet again after the heal.
+  std::uint64_t received_ = 0;
 };
 
 }  // namespace bruit::workbench
