@@ -12,7 +12,7 @@ from pathlib import Path
 CENTRE, WIDTH, HEIGHT, ROW = 430, 120, 26, 40
 # Where each stands: the middle of its box, and its row from below.
 PLACES = {
-    "core": (500, 0), "maelstrom": (CENTRE, 1), "platform": (690, 0.9), "journal": (800, 2),
+    "core": (500, 0), "maelstrom": (CENTRE, 1), "platform": (690, 0.9), "journal": (815, 2),
     "broadcast_node": (190, 2), "mesh": (800, 3), "agent": (800, 4), "sandbox": (85, 1.6),
     "workbench/basics": (CENTRE, 2), "workbench/options": (CENTRE, 3), "workbench/history": (CENTRE, 4),
     "workbench/network": (295, 5), "workbench/check": (565, 5), "workbench/faults": (295, 6),
@@ -21,7 +21,7 @@ PLACES = {
     "workbench/findings": (690, 9), "workbench/judge": (CENTRE, 11),
     "workbench/report": (565, 12), "workbench/simulator": (CENTRE, 13), "workbench/runs": (CENTRE, 14),
     "application": (130, 15.4), "simulation": (330, 15.4), "serve": (640, 15.4), "playground": (720, 16.4),
-    "cli": (CENTRE, 17.4), "terminal": (930, 3), "flag_parsers": (930, 4), "node_program": (930, 14.8),
+    "cli": (CENTRE, 17.4), "terminal": (930, 3), "flag_parsers": (930, 6), "node_program": (915, 14.8),
 }
 WIDE = {"core": 980}
 NOTES = {"core": "core: broadcast as state machines, without clock, randomness or I/O"}

@@ -106,6 +106,19 @@ TEST(Hunt, MovesAFailureWithRealThreadsToVirtualTimeIfItOccursThereToo) {
   EXPECT_EQ(result.find->test.time, HuntTime::virtual_time);
 }
 
+TEST(Hunt, DoesNotBlameThreadsForAFailureThatNeedsOnlyALatency) {
+  HuntPlan plan = virtual_plan();
+  while (draw_case(plan, real_threads_every - 1).latency > Duration::zero()) ++plan.seed;
+  const std::uint64_t seed = draw_case(plan, real_threads_every - 1).seed;
+  InstantJobs jobs([&](const HuntCase& test) {
+    const bool takes_time = test.time == HuntTime::real_threads || test.latency > Duration::zero();
+    return test.seed == seed && takes_time ? Kind::failed : Kind::passed;
+  });
+  const HuntResult result = hunt(plan, until(jobs, 100), jobs);
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(result.find->test.time, HuntTime::virtual_time);
+}
+
 TEST(Hunt, ShrinksTheTimesOfATestInVirtualTime) {
   using std::chrono::seconds;
   InstantJobs jobs([](const HuntCase& test) {
