@@ -18,7 +18,8 @@ bool has_token_in_query(const Target& target, std::string_view token);
 // Whether the request returns the cookie that token_cookie() has made.
 bool has_token_in_cookie(const Request& request, std::string_view token);
 
-// The value of a Set-Cookie header, which makes the browser of `request` send the token from now on.
+// The value of a Set-Cookie header, which makes the browser of `request` send the token from now
+// on.
 std::string token_cookie(const Request& request, std::string_view token);
 
 }  // namespace bruit::serve

@@ -527,8 +527,9 @@ HuntResult HuntSetup::search(const workbench::HuntPlan& plan, workbench::TestJob
 std::vector<std::string> words_of_subject(const CLI::App& command, const CLI::App& strategy_flags,
                                           std::span<const std::string> arguments) {
   std::vector<const CLI::Option*> options = strategy_flags.get_options();
-  options.insert(options.end(), {command.get_option("--app"), command.get_option("--server"),
-                                 command.get_option("--shared-files"), command.get_option("--bin")});
+  options.insert(options.end(),
+                 {command.get_option("--app"), command.get_option("--server"),
+                  command.get_option("--shared-files"), command.get_option("--bin")});
   std::vector<std::string> words;
   for (const CLI::Option* option : options) {
     for (std::string& word : words_of(*option)) words.push_back(std::move(word));

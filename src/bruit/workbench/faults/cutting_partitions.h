@@ -1,7 +1,7 @@
 // Partitions that cut at least one link, for the challenges.
 //
-// Among two or three nodes, some of Maelstrom's shapes cut nothing: a third of three nodes is empty,
-// for example. A node could then pass a test of partitions without having met one.
+// Among two or three nodes, some of Maelstrom's shapes cut nothing: a third of three nodes is
+// empty, for example. A node could then pass a test of partitions without having met one.
 #pragma once
 
 #include "bruit/workbench/basics/random.h"

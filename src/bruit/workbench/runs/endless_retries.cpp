@@ -90,9 +90,9 @@ std::optional<Verdict::Finding> EndlessRetries::finding() const {
   std::map<std::string, Total> totals;
   for (const auto& [series, bodies] : quiet_) {
     const std::string& type = std::get<std::string>(series);
-    const bool has_many_bodies =
-        std::ranges::count_if(bodies, [&](const auto& body) { return persists(body.second); }) >
-        std::ssize(engine_.options().nodes);
+    const bool has_many_bodies = std::ranges::count_if(bodies, [&](const auto& body) {
+                                   return persists(body.second);
+                                 }) > std::ssize(engine_.options().nodes);
     for (const auto& [hash, arrivals] : bodies) {
       const bool has_id = !arrivals.id.empty();
       const bool keeps_id = has_id && arrivals.keeps_id && numbered_types_.contains(type);

@@ -1,4 +1,5 @@
-// EndlessRetries: finds requests between nodes that are still retransmitted long after they arrived.
+// EndlessRetries: finds requests between nodes that are still retransmitted long after they
+// arrived.
 //
 // It watches the quiet period before the final reads, which has neither operations nor faults, so
 // every acknowledgement gets through. Periodic gossip repeats its messages too, but is no retry.
@@ -33,9 +34,9 @@ class EndlessRetries final : public EventLog {
   std::optional<Verdict::Finding> finding() const;
 
  private:
-  using Link = std::tuple<std::uint32_t, std::uint32_t>;           // the sender and the receiver
-  using Series = std::tuple<std::string, Link>;                    // with the type
-  using RequestId = std::tuple<Link, std::string>;                 // with the msg_id
+  using Link = std::tuple<std::uint32_t, std::uint32_t>;  // the sender and the receiver
+  using Series = std::tuple<std::string, Link>;           // with the type
+  using RequestId = std::tuple<Link, std::string>;        // with the msg_id
   struct Arrivals {
     Time first{};
     Time last{};
