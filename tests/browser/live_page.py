@@ -281,7 +281,7 @@ class LivePageTests:
 
     def test_does_not_praise_a_cluster_that_is_dead(self):
         self.start("#nodes=2")
-        for time, told in ((2e6, "But tree loses"), (0, "tree sent nothing")):
+        for time, told in ((2e6, "A crash destroyed the only copy"), (0, "tree sent nothing")):
             self.set_time(time)
             for node in (0, 1):
                 self.choose_node(node)

@@ -63,7 +63,7 @@ class Explanations(LearnerCase):
         self.virtual("--node-count", 3, "--latency", 40, "--rate", 20, "--time-limit", 3,
                      *learner("clears-later-values"), status=1)
         story = self.explain("latest")
-        requests, replies = (len(re.findall(rf" ms  n\d -> n\d +{kind} ", story)) for kind in ("batch", "batch_ok"))
+        requests, replies = (len(re.findall(rf" ms  n\d -> n\d +{kind}\b", story)) for kind in ("batch", "batch_ok"))
         self.assertGreater(requests, 4)
         self.assertGreaterEqual(2 * replies, requests, story)
 

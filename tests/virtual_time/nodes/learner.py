@@ -27,8 +27,8 @@ class Node:
     def join_tree(self, name, names):
         self.name, index = name, names.index(name)
         self.peers = names[4 * index + 1:4 * index + 5] + ([names[(index - 1) // 4]] if index else [])
-        if BUG == "storm":
-            self.peers = [peer for peer in names if peer != name][:4]
+        if BUG == "storm" or BUG.startswith("ignores-duplicates"):  # These need a second path.
+            self.peers = [peer for peer in names if peer != name]
         if BUG == "circle":
             self.peers = [names[(index + 1) % len(names)]]
         self.queued = {peer: set() for peer in self.peers}
