@@ -77,7 +77,7 @@ class Bench:
         return list(csv.DictReader(io.StringIO(self.run(f"{command} --csv -").stdout)))
 
     def document(self, command: str) -> Any:
-        return json.loads(self.run(f"{command} --json -").stdout)
+        return json.loads(self.run(re.sub(r"(?= -- )|$", " --json -", command, count=1)).stdout)
 
     def release(self) -> str:
         return self.run("bruit --version").stdout.split()[1].partition("+")[0]

@@ -33,7 +33,8 @@ void expect_within(const HuntCase& test, const workbench::TestOptions& challenge
   EXPECT_EQ(test.workload, challenge.workload);
   EXPECT_EQ(test.nodes, challenge.nodes.size());
   EXPECT_LE(test.clients, challenge.concurrency);
-  EXPECT_EQ(test.latency, challenge.latency);
+  EXPECT_GE(test.latency, challenge.latency);
+  EXPECT_LE(test.latency, std::max<workbench::Duration>(challenge.latency, milliseconds(50)));
   const auto& faults = test.scenario.faults;
   EXPECT_TRUE(std::all_of(faults.begin(), faults.end(), is_partition));
   EXPECT_TRUE(challenge.partition || faults.empty());

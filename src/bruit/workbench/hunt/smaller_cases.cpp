@@ -9,6 +9,7 @@
 #include "bruit/workbench/faults/smaller_scenario.h"
 #include "bruit/workbench/hunt/shorter_cases.h"
 #include "bruit/workbench/hunt/tidy_case.h"
+#include "bruit/workbench/options/challenge.h"
 
 namespace bruit::workbench {
 namespace {
@@ -24,6 +25,17 @@ constexpr std::size_t single_faults_max = 24;
 template <typename List>
 auto at(List& list, std::size_t position) {
   return list.begin() + static_cast<std::ptrdiff_t>(position);
+}
+
+// A search adds a latency to a challenge that has none, and shrinking may remove that one.
+Duration latency_of_challenge(const HuntCase& test) {
+  for (const SeriesChallenge& challenge : series()) {
+    const TestOptions& options = challenge.options;
+    if (options.workload == test.workload && options.nodes.size() == test.nodes) {
+      return options.latency;
+    }
+  }
+  return test.latency;
 }
 
 class Smaller {
@@ -60,7 +72,8 @@ class Smaller {
   void add(HuntCase test) {
     if (test.scenario.operations->empty() && !operations_.empty())
       return;  // there is nothing to judge
-    if (from_.has_fixed_cluster && (test.nodes != from_.nodes || test.latency != from_.latency)) {
+    if (from_.has_fixed_cluster &&
+        (test.nodes != from_.nodes || test.latency < latency_of_challenge(from_))) {
       return;
     }
     if (from_.has_fixed_node_count && test.nodes != from_.nodes) return;
