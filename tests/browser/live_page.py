@@ -103,7 +103,9 @@ class LivePageTests:
         self.assertEqual([self.holders("right", time) for time in (8.2e6, 11e6)], ["on 4 of 5", "everywhere"])
 
     def test_a_value_that_was_never_acknowledged_is_not_lost(self):
-        self.start("#nodes=5&left=rounds&deadline=10000&schedule=0s kill n4&schedule=3s restart n4")
+        lines = "scenario 1", "1s kill n4", "2s client 4 broadcast", "3s restart n4", "9s client 0 broadcast"
+        self.start("#nodes=5&schedule=" + "%0A".join(lines))
+        self.assertEqual(self.js("document.getElementById('value').length"), 3, "both values, and `each in turn`")
         self.assertIn("Nothing is lost", self.text("#verdict"))
         self.assertNotRegex(self.text("#right"), "lost|not delivered")
 

@@ -76,7 +76,7 @@ class Explanations(LearnerCase):
                  list(map(float, re.findall(r"\(([\d.]+) ms in flight", path))), text) for path, text in paths]
 
     def test_many_hops_are_blamed_before_one_longer_wait(self):
-        for queued, flights, text in self.conclusions(latency=80):
+        for queued, flights, text in self.conclusions(latency=62):
             self.assertGreater(sum(flights), queued)
             self.assertRegex(text, rf"^In flight: {sum(flights):.0f} ms of \d+ ms in {len(flights)} hops")
 
