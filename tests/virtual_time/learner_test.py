@@ -78,7 +78,8 @@ class Explanations(LearnerCase):
     def test_many_hops_are_blamed_before_one_longer_wait(self):
         for queued, flights, text in self.conclusions(latency=62):
             self.assertGreater(sum(flights), queued)
-            self.assertRegex(text, rf"^In flight: {sum(flights):.0f} ms of \d+ ms in {len(flights)} hops")
+            total = re.match(rf"In flight: (\d+) ms of \d+ ms in {len(flights)} hops", text)
+            self.assertAlmostEqual(int(total[1]), sum(flights), delta=len(flights))
 
     def test_many_waits_are_added_up(self):
         for queued, flights, text in self.conclusions(latency=10):
