@@ -1,7 +1,6 @@
 """What `challenge`, `hunt --challenge` and `explain` tell the author of a node, about the bugs of nodes/learner.py."""
 import re
 import shlex
-import subprocess
 from pathlib import Path
 
 from harness import BRUIT, Case, python

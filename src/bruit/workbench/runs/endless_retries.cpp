@@ -47,8 +47,8 @@ void EndlessRetries::on_received(const Packet& packet, Time now) {
     return;
   }
   const Link link{packet.source.index(), packet.destination.index()};
-  if (std::string request = id_in_field(*body->fields, "in_reply_to"); !request.empty()) {
-    return on_reply({{packet.destination.index(), packet.source.index()}, std::move(request)});
+  if (const std::string request = id_in_field(*body->fields, "in_reply_to"); !request.empty()) {
+    return on_reply({{packet.destination.index(), packet.source.index()}, request});
   }
   const std::string type = excerpt(type_of(packet.payload));
   const std::string id = id_in_field(*body->fields, "msg_id");
