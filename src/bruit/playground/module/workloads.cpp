@@ -5,6 +5,7 @@
 #include "bruit/workbench/check/kafka/past_exceptions.h"
 
 #include "bruit/core/check.h"
+#include "bruit/workbench/check/counter/counter_bounds.h"
 #include "bruit/workbench/check/model_remark.h"
 #include "bruit/workbench/check/register/empty_read.h"
 #include "bruit/workbench/check/set/set_reasons.h"
@@ -19,7 +20,7 @@ std::unique_ptr<WorkloadRules> make_workload(const TestOptions& options, Element
 }
 
 // The page shows no map of results.
-CheckResult check_history(Workload, const History& history, std::string_view) {
+CheckResult check_history(Workload, const History& history, std::string_view, Rigor) {
   CheckResult result;
   result.validity = result.set_full.emplace(check_set_full(history)).validity;
   return result;
@@ -33,7 +34,17 @@ Sentences reasons_of(Workload, const CheckResult& result, const History& history
   return set_reasons(*result.set_full, history, speakers);
 }
 
-// The judge calls the next three only for other workloads.
+// The judge calls the remaining functions only for other workloads.
+std::vector<BoundedRead> find_read_bounds(const History&, StaleReads) {
+  BRUIT_CHECK(false);
+  return {};
+}
+
+std::string describe(const BoundedRead&, const History&) {
+  BRUIT_CHECK(false);
+  return {};
+}
+
 CheckResult kafka::check_past_exceptions(const History&) {
   BRUIT_CHECK(false);
   return {};
