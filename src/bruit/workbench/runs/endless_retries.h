@@ -1,10 +1,11 @@
-// EndlessRetries: finds requests between nodes that are still retransmitted long after they arrived.
+// EndlessRetries: finds requests between nodes that are still retransmitted long after they
+// arrived.
 //
 // It watches the quiet period before the final reads, which has neither operations nor faults, so
 // every acknowledgement gets through. Periodic gossip repeats its messages too, but is no retry.
 // A message that keeps arriving therefore counts only if one of these holds:
 //
-// * It keeps its msg_id, although its link does not use a single msg_id for everything.
+// * It keeps its msg_id, although other requests of its type have other ones.
 // * It gets no reply, although earlier requests of its type did.
 // * Its link repeats more different bodies than there are nodes.
 #pragma once
@@ -33,9 +34,9 @@ class EndlessRetries final : public EventLog {
   std::optional<Verdict::Finding> finding() const;
 
  private:
-  using Link = std::tuple<std::uint32_t, std::uint32_t>;           // the sender and the receiver
-  using Series = std::tuple<std::string, Link>;                    // with the type
-  using RequestId = std::tuple<Link, std::string>;                 // with the msg_id
+  using Link = std::tuple<std::uint32_t, std::uint32_t>;  // the sender and the receiver
+  using Series = std::tuple<std::string, Link>;           // with the type
+  using RequestId = std::tuple<Link, std::string>;        // with the msg_id
   struct Arrivals {
     Time first{};
     Time last{};
