@@ -14,7 +14,6 @@ bruit_library(bruit_maelstrom INSTALLED
   maelstrom/node_process.h
   maelstrom/random.h
   maelstrom/run.h
-  maelstrom/simulation.h
   maelstrom/storage.h
   maelstrom/task.h
   maelstrom/task_set.h
