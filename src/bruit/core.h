@@ -9,6 +9,3 @@
 #include "bruit/core/strategy_options.h"   // IWYU pragma: export
 #include "bruit/core/wire/binary_codec.h"  // IWYU pragma: export
 #include "bruit/core/wire/pieces.h"        // IWYU pragma: export
-
-// Only for programs that name the messages of wire version 2.
-#include "bruit/core/wire/deprecated_messages.h"  // IWYU pragma: export

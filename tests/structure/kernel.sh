@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# Fails if the kernel of `rounds` includes anything of the fast path, directly or not, or if the protocol includes the
-# messages of wire version 2.
+# Fails if the kernel of `rounds` includes anything of the fast path, directly or not.
 #
 #   kernel.sh SOURCE_DIRECTORY COMPILER
 set -euo pipefail
@@ -11,11 +10,5 @@ readonly core=$source/bruit/core
 headers=$("$compiler" -std=c++20 -I"$source" -MM "$core"/anti_entropy/*.cpp)
 if grep -oE '[^ ]*/strategies/[^ ]*' <<< "$headers"; then
   echo "The kernel includes the headers above. It must work without the fast path." >&2
-  exit 1
-fi
-
-headers=$("$compiler" -std=c++20 -I"$source" -MM "$core"/strategies/rounds/*.cpp "$core"/member/*.cpp)
-if grep -oE '[^ ]*/deprecated_messages.h' <<< "$headers"; then
-  echo "The protocol includes the header above, which only older programs need." >&2
   exit 1
 fi

@@ -4,7 +4,6 @@ bruit_library(bruit_core INSTALLED
   core/anti_entropy/exchange.h
   core/check.h
   core/checkpoint.h
-  core/wire/deprecated_messages.h
   core/entry.h
   core/feed/cursor.h
   core/feed/feed.h
