@@ -62,12 +62,11 @@ class Paths(AgentTest):
         self.assertEqual(ended.returncode, 254)
         self.assertIn("a key has more than 16 parts", ended.stderr)
 
-    def test_directories_that_an_earlier_release_named_literally_stay_in_use(self):
-        for name, path in [("a", "~/data"), ("b", "$HOME/data")]:
-            (self.directory / path).mkdir(parents=True)
-            self.agent(name, f"--data-dir={path}", durable=False, environment=self.environment)
-            self.assertTrue((self.directory / path / "member.journal").exists())
-        self.assertIn("~ is not expanded", (self.directory / "a.log").read_text())
+    def test_a_directory_that_is_named_like_the_home_is_not_passed_over(self):
+        (self.directory / "~/data").mkdir(parents=True)
+        ended = self.cli(*RUN, "--data-dir=~/data", env={**os.environ, "HOME": str(self.directory)}, check=False)
+        self.assertEqual(ended.returncode, 254)
+        self.assertRegex(ended.stderr, "ambiguous, because .*~/data")
 
 
 class Settings(AgentTest):

@@ -22,6 +22,11 @@ TEST(IdleFlags, AreRefusedWithWhatTheyNeed) {
   } commands[] = {
       {{"sim", "--seed", "1", "--strategy", "flood", "--journal"}, "expected --strategy rounds"},
       {{"sim", "--seed", "1", "--sync", "9ms"}, "expected --journal"},
+      {{"sim", "--region-latency", "9"}, "there is only one region. Add --regions"},
+      {{"sim", "--regions", "2"}, "all regions have the same latency. Add --region-latency"},
+      {{"sim", "--nemesis", "kill", "--nemesis-shape", "one"}, "Add --nemesis partition"},
+      {{"sim", "--strategy", "tree", "--fan-out", "3"},
+       "--fan-out: without effect: tree does not use it; expected --strategy rounds"},
       {{"sim", "--seed", "1", "--seeds", "0..9"}, "--seed"},
       {{"test", "--strategy", "rounds", "--skip-waiting"},
        "it applies only to programs. Add --bin"},
@@ -39,20 +44,13 @@ TEST(IdleFlags, AreRefusedWithWhatTheyNeed) {
   }
 }
 
-TEST(IdleFlags, OfRelease01AreNotedWithWhatTheyNeed) {
+TEST(IdleFlags, OfMaelstromAreNotedInASimulation) {
   const struct {
     Words words;
     const char* said;
   } commands[] = {
-      {{"--region-latency", "9"},
-       "--region-latency: without effect: there is only one region. Add --regions"},
-      {{"--regions", "2"},
-       "--regions: without effect: all regions have the same latency. Add --region-latency"},
       {{"--nemesis-interval", "3"}, "Add --nemesis"},
-      {{"--nemesis", "kill", "--nemesis-shape", "one"}, "Add --nemesis partition"},
       {{"--latency-dist", "uniform"}, "Add --latency"},
-      {{"--strategy", "tree", "--fan-out", "3"},
-       "--fan-out: without effect: tree does not use it; expected --strategy rounds"},
       {{"--topology", "line"}, "note: --topology: without effect: it applies only to programs"},
       {{"--log-stderr"}, "note: --log-stderr: without effect: it applies only to programs"},
   };

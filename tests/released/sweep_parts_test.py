@@ -3,6 +3,7 @@
 
 import csv
 import json
+import re
 import subprocess
 import sys
 import unittest
@@ -10,6 +11,7 @@ from pathlib import Path
 
 BRUIT = sys.argv.pop(1)
 HERE = Path(__file__).resolve().parent
+QUANTILES = {"0.5": "median", "0.95": "p95", "0.99": "p99", "1": "max"}  # as release 0.1 named them
 
 
 def bruit(line, *more):
@@ -28,6 +30,7 @@ class SweepParts(unittest.TestCase):
             self.assertEqual(len(merged), len(expected))
             for row, expected_row in zip(merged, expected):
                 for column, text in expected_row.items():
+                    column = re.sub(r"_(0\.\d+|1)_ms", lambda point: f"_{QUANTILES[point[1]]}_ms", column)
                     # Release 0.1 let confidence intervals extend below zero, and the last digit may be rounded.
                     if row[column] != text:
                         self.assertAlmostEqual(float(row[column]), max(float(text), 0), msg=column)

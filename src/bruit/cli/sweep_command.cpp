@@ -57,13 +57,11 @@ class ReportFlags {
                      ->type_name("FILE")
                      ->group(group);
     app.add_option("--x", plot_.x, "Plot this CSV column or flag on the x axis")
-        ->transform(workbench::resolve_figure_alias)
         ->type_name("NAME")
         ->capture_default_str()
         ->needs(plot)
         ->group(group);
     app.add_option("--y", plot_.y, "Plot this CSV column or flag on the y axis")
-        ->transform(workbench::resolve_figure_alias)
         ->type_name("NAME")
         ->capture_default_str()
         ->needs(plot)
@@ -152,7 +150,8 @@ struct MergeCommand {
     std::vector<workbench::NumberedRun> runs = workbench::merge_parts(parts, files);
     SweepGrid grid =
         make_grid(parts.front().flags,
-                  parts.front().of_release_0_1 ? GridRules::release_0_1 : GridRules::current);
+                  parts.front().of_release_0_1 ? GridRules::release_0_1 : GridRules::current,
+                  [](const IdleFlag&) {});
     if (grid.points.size() != parts.front().points) {
       throw std::invalid_argument(
           fmt::format("{}: its flags span {} points, but the file records {}", files.front(),

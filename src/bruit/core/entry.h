@@ -51,12 +51,6 @@ struct Entry {
   Origin origin;
   std::uint64_t sequence = 0;
   Value value;
-
-  // Outbox::delivered held plain values in release 0.1. These keep its loops compiling.
-  operator const Value&() const { return value; }
-  operator Value&() { return value; }
-  std::string_view bytes() const { return value.bytes(); }
-  std::uint64_t hash() const { return value.hash(); }
 };
 // Shared between the copies of a message. Null means none; never empty.
 using EntryList = Shared<std::vector<Entry>>;

@@ -38,7 +38,7 @@ const Description& description_of(StrategyKind kind) {
   check_failed("a strategy kind without a description", __FILE__, __LINE__);
 }
 
-// Programs of release 0.1 need not set an incarnation. The start time is all that tells runs apart.
+// Without an incarnation, the start time is all that tells the runs of a node apart.
 StrategyOptions with_incarnation(StrategyOptions options, Time start) {
   if (options.incarnation == unknown_incarnation && !options.journal) {
     const auto ticks = static_cast<std::uint64_t>(start.time_since_epoch().count());

@@ -1,8 +1,8 @@
 // IdleFlag: a flag that was given and makes no difference, as --fan-out does to --strategy tree.
 //
-// A command refuses an idle flag and says what the flag needs. Release 0.1 ignored idle flags, so
-// its commands only print a note for its flags. A sweep omits a flag at the points where it is
-// idle, and reports it in the same way if it is idle at all points.
+// A command refuses an idle flag and says what the flag needs. Maelstrom ignores its own idle flags,
+// so these only cause a note. A sweep omits a flag at the points where it is idle, and reports it
+// in the same way if it is idle at all points.
 #pragma once
 
 #include <CLI/Error.hpp>
@@ -28,17 +28,13 @@ using OnIdleFlag = void (*)(const IdleFlag&);
 
 inline void refuse_idle_flag(const IdleFlag& idle) { throw idle; }
 
-// Prints a note for a flag that release 0.1 had, and refuses any other.
+// Prints a note for a flag of Maelstrom, and refuses any other.
 inline void note_or_refuse_idle_flag(const IdleFlag& idle) {
-  constexpr std::array<std::string_view, 17> of_release_0_1{
-      "--fan-out",        "--flush-interval", "--latency",          "--latency-dist",
-      "--log-stderr",     "--max-latency",    "--median-latency",   "--nemesis",
-      "--nemesis-shape",  "--queue-limit",    "--nemesis-interval", "--rate",
-      "--region-latency", "--regions",        "--retry-first",      "--retry-longest",
-      "--topology"};
-  if (std::find(of_release_0_1.begin(), of_release_0_1.end(), idle.flag) == of_release_0_1.end()) {
-    throw idle;
-  }
+  constexpr auto of_maelstrom = std::to_array<std::string_view>(
+      {"--consistency-models", "--key-count", "--latency", "--latency-dist", "--log-stderr",
+       "--max-txn-length", "--max-writes-per-key", "--nemesis", "--nemesis-interval", "--rate",
+       "--topology"});
+  if (std::ranges::find(of_maelstrom, idle.flag) == of_maelstrom.end()) throw idle;
   terminal::warn("note: {}\n", idle.what());
 }
 

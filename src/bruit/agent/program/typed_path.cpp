@@ -8,17 +8,10 @@
 #include <string_view>
 #include <system_error>
 
-#include "bruit/agent/client/commands.h"
-
 namespace bruit::agent {
 namespace {
 
 namespace fs = std::filesystem;
-
-bool path_exists(const fs::path& path) {
-  std::error_code ignored;
-  return fs::exists(path, ignored);
-}
 
 // Finds the syntax of shells, and at the start of a name that of systemd and Windows.
 bool has_variable(std::string_view name) {
@@ -35,7 +28,7 @@ bool has_variable(std::string_view name) {
 fs::path join_literal_names(fs::path start, const fs::path& names) {
   for (const fs::path& name : names) {
     start /= name;
-    if (has_variable(name.native()) && !path_exists(start)) {
+    if (has_variable(name.native())) {
       throw std::invalid_argument(fmt::format(
           "variables such as in {} are not expanded. Write the full path, or begin it with ~/",
           name.native()));
@@ -47,15 +40,14 @@ fs::path join_literal_names(fs::path start, const fs::path& names) {
 }  // namespace
 
 std::string expand_path(const std::string& typed, const fs::path& base) {
-  const fs::path literal = base / typed;
-  if (typed == "-" && !path_exists(literal)) {
+  if (typed == "-") {
     throw std::invalid_argument("expected a path, not a standard stream. Write ./- for that name");
   }
   if (!typed.starts_with('~')) return join_literal_names(base, typed);
-  if (path_exists(literal)) {
-    report(fmt::format("warning: ~ is not expanded in {}, because {} exists. Move that away", typed,
-                       fs::absolute(literal).native()));
-    return literal;
+  if (std::error_code ignored; fs::exists(base / typed, ignored)) {
+    throw std::invalid_argument(
+        fmt::format("it is ambiguous, because {} exists. Write the full path",
+                    fs::absolute(base / typed).native()));
   }
   if (typed != "~" && !typed.starts_with("~/")) {
     throw std::invalid_argument("only ~ and ~/ are expanded. Write the full path");

@@ -7,8 +7,7 @@
 namespace bruit::agent {
 
 // Returns `typed` with a leading ~ replaced by $HOME, or else relative to `base`. Throws
-// std::invalid_argument for what only looks like a path: -, ~user, $NAME or %NAME. A file that
-// exists under such a literal name is accepted, because earlier releases created them.
+// std::invalid_argument for what only looks like a path: -, ~user, $NAME or %NAME.
 std::string expand_path(const std::string& typed, const std::filesystem::path& base = {});
 
 }  // namespace bruit::agent

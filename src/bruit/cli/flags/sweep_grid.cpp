@@ -70,7 +70,7 @@ bool of_strategy(const std::string& flag) {
                      [&](core::StrategyKind kind) { return !strategy_uses(kind, flag); });
 }
 
-// Strategies ignore --topology, but it remains an axis, as in release 0.1.
+// Strategies ignore --topology, but stored parts number their runs with it as an axis.
 void omit_idle_flag(const IdleFlag& idle) {
   if (idle.flag != "--topology") throw idle;
 }
@@ -190,7 +190,7 @@ std::vector<SweepSeries> series_along(const SweepGrid& grid,
   return all;
 }
 
-SweepGrid make_grid(const SweepFlagTexts& flags, GridRules rules) {
+SweepGrid make_grid(const SweepFlagTexts& flags, GridRules rules, OnIdleFlag on_unused) {
   std::vector<std::vector<std::string>> lists;
   std::size_t combinations = 1;
   for (const auto& [flag, text] : flags) {
@@ -236,7 +236,7 @@ SweepGrid make_grid(const SweepFlagTexts& flags, GridRules rules) {
     grid.points.push_back(std::move(point));
   }
   for (const auto& [flag, reason] : idle) {
-    if (!used.contains(flag)) note_or_refuse_idle_flag(reason);
+    if (!used.contains(flag)) on_unused(reason);
   }
   return grid;
 }

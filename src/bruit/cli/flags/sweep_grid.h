@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/flag_parsers/idle_flag.h"
 #include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::cli {
@@ -74,8 +75,9 @@ enum class GridRules {
 // The first flag varies slowest. A point for each combination that differs in something: a flag
 // that is idle at a point (idle_flag.h) has no value there. Each value is expand_list()'s; in
 // --faults and --nemesis "+" joins faults and "none" is none. Throws CLI::Error or
-// std::invalid_argument with a text that names the flag; see idle_flag.h for one that is idle
+// std::invalid_argument with a text that names the flag. `on_unused` gets each flag that is idle
 // everywhere.
-SweepGrid make_grid(const SweepFlagTexts& flags, GridRules rules = GridRules::current);
+SweepGrid make_grid(const SweepFlagTexts& flags, GridRules rules = GridRules::current,
+                    OnIdleFlag on_unused = note_or_refuse_idle_flag);
 
 }  // namespace bruit::cli

@@ -12,7 +12,4 @@ namespace bruit::cli {
 // {"mean": …, "median": …, "worst": …, "best": …, "ci95": [low, high]}, or null.
 boost::json::value aggregate_json(const std::optional<workbench::Aggregate>& aggregate);
 
-// Repeats "median", "p95", "p99" and "max" under their keys of release 0.1: "0.5" to "1".
-boost::json::object with_quantile_aliases(boost::json::object quantiles);
-
 }  // namespace bruit::cli

@@ -71,7 +71,7 @@ json::object quantiles_json(const AggregateQuantiles& quantiles) {
   for (std::size_t point = 0; point < quantiles.size(); ++point) {
     object[workbench::simulation_point_names[point]] = aggregate_json(quantiles[point]);
   }
-  return with_quantile_aliases(std::move(object));
+  return object;
 }
 
 const char* csv_validity(workbench::Validity validity) {
@@ -299,10 +299,6 @@ std::string simulation_csv(const std::vector<SimulationResult>& results) {
   csv +=
       ",converged_after_last_heal_ms,backlog_after_last_heal_ms,component_progress_ms,silent_after_"
       "ms,trace_hash,build";
-  // The names of release 0.1 come after these, so that the other columns keep their positions.
-  for (const char* name : {"stable", "propagation"}) {
-    for (const double point : simulation_points) csv += fmt::format(",{}_{}_ms", name, point);
-  }
   csv += ",gaps,recovery_extension_ms,congested_after_last_heal_ms,late_after_last_heal_ms\n";
   for (const auto& result : results) {
     const auto servers = result.net.servers.msg_count;
@@ -320,12 +316,12 @@ std::string simulation_csv(const std::vector<SimulationResult>& results) {
         if (quantiles) quantile_cells += csv_cell((*quantiles)[point]);
       }
     }
-    csv += fmt::format("{},{},{},{},{},{:016x},{}{},{},{},{},{}\n", quantile_cells,
+    csv += fmt::format("{},{},{},{},{},{:016x},{},{},{},{},{}\n", quantile_cells,
                        csv_cell(result.invariants.converged_after_last_heal),
                        csv_cell(result.invariants.backlog_after_last_heal),
                        csv_cell(result.invariants.component_progress),
                        csv_cell(result.invariants.silent_after), result.trace_hash, build_name(),
-                       quantile_cells, result.invariants.gaps, csv_cell(result.recovery_extension),
+                       result.invariants.gaps, csv_cell(result.recovery_extension),
                        csv_cell(result.invariants.congested_after_last_heal),
                        csv_cell(result.invariants.late_after_last_heal));
   }
@@ -345,7 +341,6 @@ json::object simulation_json(const SimulationSummary& summary, workbench::SeedRa
           {"unknown_why", silences_json(summary)},
           {"lost", summary.lost},
           {"died", summary.died},
-          {"excused", summary.died},  // its name in release 0.1
           {"gaps", summary.gaps},
           {"exceptions", exceptions_json(summary)},
           {"extended_runs", summary.extended_runs},

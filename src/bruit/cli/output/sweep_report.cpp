@@ -130,7 +130,7 @@ json::object point_json(const SweepResult& result, std::size_t point, bool with_
     for (const auto at : workbench::simulation_point_names) {
       quantiles[at] = figure(fmt::format("{}_{}_ms", kind, at));
     }
-    object[kind] = with_quantile_aliases(std::move(quantiles));
+    object[kind] = std::move(quantiles);
   }
   object["converged_after_last_heal"] = figure("converged_after_last_heal_ms");
   if (with_bound) {
@@ -290,27 +290,19 @@ std::string sweep_csv(const SweepResult& result, bool with_bound) {
   std::string csv;
   for (const SweepAxis& axis : result.grid.axes) csv += axis.name + ",";
   csv += "runs,passed,unknown,lost,died,violations";
-  std::string alias_columns;  // They come last, so that the other columns keep their positions.
-  for (const SweepFigure& figure : workbench::sweep_figures()) {
-    csv += aggregate_columns(figure.name);
-    const auto alias = workbench::figure_alias(figure.name);
-    if (alias) alias_columns += aggregate_columns(*alias);
-  }
-  csv += fmt::format("{},trace_hash,build{}\n", with_bound ? ",lower_bound" : "", alias_columns);
+  for (const SweepFigure& figure : workbench::sweep_figures()) csv += aggregate_columns(figure.name);
+  csv += fmt::format("{},trace_hash,build\n", with_bound ? ",lower_bound" : "");
   for (std::size_t point = 0; point < result.grid.points.size(); ++point) {
     if (result.of_point(point).empty()) continue;
     for (const std::string& value : result.grid.points[point].values) csv += value + ",";
     const Totals totals = total(result.of_point(point));
     csv += fmt::format("{},{},{},{},{},{}", totals.runs, totals.passed, totals.unknown, totals.lost,
                        died_cell(totals, ""), totals.violations);
-    std::string alias_cells;
     for (const SweepFigure& figure : workbench::sweep_figures()) {
-      const auto cells = aggregate_cells(workbench::aggregate(result.of_point(point), figure));
-      csv += cells;
-      if (workbench::figure_alias(figure.name)) alias_cells += cells;
+      csv += aggregate_cells(workbench::aggregate(result.of_point(point), figure));
     }
     if (with_bound) csv += "," + csv_cell(bound_of(result, point));
-    csv += fmt::format(",{:016x},{}{}\n", totals.trace_hash, result.build, alias_cells);
+    csv += fmt::format(",{:016x},{}\n", totals.trace_hash, result.build);
   }
   return csv;
 }
@@ -334,11 +326,6 @@ std::string sweep_json(const SweepResult& result, bool with_bound,
   if (!fit_axis.empty()) {
     json::array lines;
     for (const SweepFit& fit : fits) lines.push_back(fit_json(fit));
-    for (const SweepFit& fit : fits) {
-      if (const auto alias = workbench::figure_alias(fit.figure)) {
-        lines.push_back(fit_json({fit.series, *alias, fit.line}));
-      }
-    }
     object["fit"] = json::object{{"along", fit_axis}, {"lines", std::move(lines)}};
   }
   object["trace_hash"] = fmt::format("{:016x}", totals.trace_hash);

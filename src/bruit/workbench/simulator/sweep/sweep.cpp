@@ -92,23 +92,6 @@ std::vector<NumberedRun> run_sweep(const SweepPlan& plan, Shard shard, unsigned 
 
 std::span<const SweepFigure> sweep_figures() { return figures; }
 
-std::optional<std::string> figure_alias(std::string_view name) {
-  for (std::size_t point = 0; point < simulation_points.size(); ++point) {
-    const std::string suffix = fmt::format("_{}_ms", simulation_point_names[point]);
-    if (!name.ends_with(suffix)) continue;
-    name.remove_suffix(suffix.size());
-    return fmt::format("{}_{}_ms", name, simulation_points[point]);
-  }
-  return std::nullopt;
-}
-
-std::string resolve_figure_alias(std::string_view name) {
-  for (const SweepFigure& figure : figures) {
-    if (figure_alias(figure.name) == name) return std::string(figure.name);
-  }
-  return std::string(name);
-}
-
 std::size_t figure_index(std::string_view name) {
   const auto* const found =
       std::find_if(figures.begin(), figures.end(),

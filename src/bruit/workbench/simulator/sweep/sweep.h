@@ -78,11 +78,6 @@ struct SweepFigure {
 
 // All of them, always in the same order.
 std::span<const SweepFigure> sweep_figures();
-// Returns the name that release 0.1 had for a quantile, such as "stable_0.5_ms" for
-// "stable_median_ms". Other figures have no alias.
-std::optional<std::string> figure_alias(std::string_view name);
-// Returns the figure that has this alias, or `name` itself if it is not an alias.
-std::string resolve_figure_alias(std::string_view name);
 // The index in sweep_figures() of a name that exists.
 std::size_t figure_index(std::string_view name);
 
