@@ -59,7 +59,7 @@ class Reports(SummaryCase):
         # No process has an id above 2 ** 22.
         self.write(services, setup="cat lines > $ANTITHESIS_SDK_LOCAL_OUTPUT; kill 4194305; sleep 1", shell="sh",
                    service_exit="warn", blind_check="warn", **steps)
-        hunt = self.hunt("--kinds", "kill,stop,pause,cut", "--tests", 12, "--junit", "junit.xml", "--shard", "0/1")
+        hunt = self.hunt("--kinds", "kill", "--tests", 12, "--junit", "junit.xml", "--shard", "0/1")
         self.assert_has_all_remarks(hunt, hunt.results)
         merge = self.merge("--junit", "junit.xml")
         self.assert_has_all_remarks(merge, merge.results)

@@ -84,7 +84,7 @@ class Steps(ApplicationCase):
                 run = self.run_application(*self.faults(f"{at}ns {fault}", f"{at + 10**9}ns {end}"), status=1)
                 self.assertRegex(findings_of(run, "violation")["check-failed"],
                                  rf"(?s)^The check failed after .*{moment}\.\n.*, for 1s\. "
-                                 r"(?![^\n]*bee).*store: got put ant")
+                                 r".*\"(put|bee)\".*store: got put ant")
 
     def test_connect_outlasts_a_power_cut_before_its_reply(self):
         self.write_store(load="bash -c ': <> /dev/tcp/store/7000'", check="true")

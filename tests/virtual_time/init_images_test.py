@@ -38,7 +38,8 @@ class InitImages(InitCase):
         self.assertEqual(services, {
             "API": {"image": "myshop-api", "entrypoint": [], "command": ["serve", "--greeting", "two words", "$HOME"],
                     "healthcheck": ["/probe", "x"], "user": "1000:1000", "directory": "/app", "init": True,
-                    "stop-signal": "SIGINT", "depends-on": ["db", "cache"], "environment": {"OF_SHELL": "1"}},
+                    "stop-signal": "SIGINT", "depends-on": ["db", "cache"],
+                    "environment": {"OF_SHELL": {"expand": "${OF_SHELL}"}}},
             "tagged": {"image": "shop/tagged:1", "healthcheck": False},
             "db": {"image": "postgres:16", "prepare": True, "command": ["-c", "fsync=on"],
                    "healthcheck": ["sh", "-c", "pg_isready"]},
