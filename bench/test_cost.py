@@ -175,7 +175,7 @@ def measure_runtimes(bruit: Path, scratch: Path, turns: int) -> None:
         for _ in range(turns):
             (scratch / "starts").write_text("")
             samples.append([cost(scratch, *test), cost(scratch, *test)])
-        is_warm = "\nwarm\t" in (scratch / "store/latest/files.tsv").read_text()
+        is_warm = "warm_programs" in (scratch / "store/latest/record.json").read_text()
         row(name, *map(statistics.median, zip(*samples, strict=True)), "yes" if is_warm else "no")
 
 

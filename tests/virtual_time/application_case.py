@@ -40,6 +40,13 @@ class ApplicationCase(Case):
         path.write_text("\n".join(["scenario 8", *lines, ""]))
         return ["--schedule", path]
 
+    def seen(self, run="store/latest"):
+        """What the record of a run says that its test has observed."""
+        return json.loads((self.directory / run / "record.json").read_text())["seen"]
+
+    def file_uses(self, run="store/latest"):
+        return self.seen(run)["application"]["files"]
+
     def output(self, host="test"):
         return self.log(f"{host}.server")
 

@@ -73,8 +73,8 @@ class Steps(ApplicationCase):
     def test_a_finding_names_the_packet_that_its_fault_met(self):
         self.write_store(check="false")
         self.run_application(status=1)
-        packets = [line.split("\t") for line in (self.directory / "store/latest/packets.tsv").read_text().splitlines()]
-        request, reply = (int(packet[0]) - 2000 for packet in packets[3:5])
+        packets = [each for each in self.seen()["packets"] if each["size"] and each["at"] > 0]
+        request, reply = (packet["at"] - 2000 for packet in packets[2:4])
         for at, fault, end, moment in (
                 (request, "pause store", "resume store", "store was paused just before the request of test"),
                 (reply, "kill store", "restart store", "store was killed while it sent its reply to test"),

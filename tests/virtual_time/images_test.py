@@ -239,7 +239,7 @@ class Searches(ImageCase):
         for user in "app", "app", "root":
             self.write({"s": {"image": "./image.tar", "user": user, "environment": {"HOME": "/"}}})
             run = self.run_application("--warm-starts", starts)
-            is_warm = "warm\t" in (self.directory / "store/latest/files.tsv").read_text()
+            is_warm = "warm_programs" in self.file_uses()
             hashes.append((run.results["trace-hash"], is_warm, self.said_by("s")))
         self.skip_unless_repeatable(run.results)
         self.assertEqual([each[1:] for each in hashes], [(False, ["1234"]), (not IS_ARM64, ["1234"]), (False, ["0"])])

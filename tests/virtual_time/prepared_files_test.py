@@ -54,7 +54,7 @@ class PreparedFiles(ProjectCase):
         self.put("schema.sh", "true")
         self.write_service("sh schema.sh", "true")
         self.run_application()
-        self.assertRegex((self.directory / "store/latest/files.tsv").read_text(), r"\n[0-9a-f]{16}\tschema.sh\n")
+        self.assertRegex(dict(self.file_uses()["project"])["schema.sh"], "^[0-9a-f]{16}$")
 
     def test_it_is_refused_outside_the_table_of_a_service(self):
         for services, keys in ({"prepare": "true"}, {}), (None, {"prepare": "true"}):

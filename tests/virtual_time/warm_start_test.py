@@ -28,9 +28,9 @@ class WarmCase(ProjectCase):
         return self.observe(self.run_application("--no-report", "--warm-starts", self.starts, *flags))
 
     def observe(self, run):
-        uses = (self.directory / "store/latest/files.tsv").read_text().splitlines()
-        self.warm_starts = sum(line.startswith("warm\t") for line in uses)
-        return run.results["trace-hash"], self.output("s"), [line for line in uses if not line.startswith("warm\t")]
+        uses = self.file_uses()
+        self.warm_starts = len(uses.pop("warm_programs", []))
+        return run.results["trace-hash"], self.output("s"), uses
 
 
 class Copies(WarmCase):
@@ -164,7 +164,7 @@ class Searches(WarmCase):
         self.write_store()
         run = self.hunt("--tests", 30, "--kinds", "power-cut", "--shrink-tests", 0, status=1)
         kept = Path(run.results["run"])
-        self.assertNotIn("\nwarm\t", (kept / "files.tsv").read_text())
+        self.assertNotIn("warm_programs", self.file_uses(kept))
         self.assertNotIn("--warm-starts", run.said + Path(run.results["finding"]).read_text())
         for flags in [], ["--no-warm-starts"]:
             self.bruit("replay", run.results["finding"], *flags, status=1)

@@ -255,7 +255,7 @@ class Conclusion {
     if (!run.words.empty()) store_.write_file("why.txt", run.words);
     store_.write_file(record_file_name, to_json(record_));
     store_.mark_latest();
-    write_run_tables(run.folder, record_.seen, engine_.options().application != nullptr);
+    write_table_of_syncs(run.folder, record_.seen.disks);
     if (trace) {
       const bool passed = run.headline.validity == Validity::valid && !run.early_end;
       std::optional<std::uint64_t> hash;

@@ -1,5 +1,4 @@
-// The tables in the directory of a run, for people and their scripts. bruit itself reads only the
-// record.
+// What a run says about files: those that its test has used, and the table of its syncs.
 #pragma once
 
 #include <filesystem>
@@ -10,13 +9,11 @@
 
 namespace bruit::workbench {
 
-// Without the paths whose sharing the application accepts. `hashes_inputs` fills FileUses::project.
+// `hashes_inputs` fills FileUses::project.
 FileUses file_uses_of(const sandbox::OutsideFiles& files, const Application& application,
                       bool hashes_inputs);
 
-// Writes syncs.tsv and changes.tsv unless they would be empty, and for an application also
-// files.tsv, packets.tsv and setup-packets.tsv. Throws StoreError.
-void write_run_tables(const std::filesystem::path& folder, const Observations& seen,
-                      bool is_application);
+// Writes syncs.tsv unless it would be empty. Throws StoreError.
+void write_table_of_syncs(const std::filesystem::path& folder, const DiskObservations& disks);
 
 }  // namespace bruit::workbench
