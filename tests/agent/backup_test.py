@@ -107,7 +107,7 @@ class Backups(AgentTest):
             ended = self.import_bytes(agent, GOOD[:-1] + b"\r\n\n" + line + b"\n" + GOOD)
             self.assertEqual(ended.returncode, 1)
             self.assertRegex(ended.stderr, f"keys.jsonl, line 3: .*{cause}.*Nothing was imported")
-        for content, cause in ((GOOD.decode().encode("utf-16"), "UTF-16"), (gzip.compress(GOOD), "gunzip"),
+        for content, cause in ((GOOD.decode().encode("utf-16"), "UTF-8"), (gzip.compress(GOOD), "UTF-8"),
                                (b"", "no keys")):
             self.assertIn(cause, self.import_bytes(agent, content).stderr)
         self.assertIn("has 1 key", self.cli("import", "--check", "-", input=GOOD.decode()).stderr)

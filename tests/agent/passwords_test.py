@@ -61,7 +61,7 @@ class Passwords(AgentTest):
     def test_an_invalid_file_is_explained_and_changes_nothing(self) -> None:
         agent = self.start()
         for content, cause in ((b"", "no password"), (b"\xef\xbb\xbf \r\n\n", "no password"),
-                               ("hunter2\n".encode("utf-16"), "UTF-16"), (b"hunter2\r\n\r\na\0b", "line 3"),
+                               ("hunter2\n".encode("utf-16"), "UTF-8"), (b"hunter2\r\n\r\na\0b", "line 3"),
                                (b"x" * 1025, "line 1"), (b"hunter2\n" * 3000, "right file"),
                                (b"# since May\n#hunter2\n", "no password")):
             self.assertRegex(self.reload(agent, content), f"keeping the previous password: .*{cause}")

@@ -55,12 +55,12 @@ TEST(ArgumentCheck, AcceptsShortFlagsWithAttachedValues) {
 TEST(ArgumentCheck, WarnsOfAFlagThatGoesToTheNode) {
   for (const std::string typed : {"–-nemesis", "—nemesis", "-–nemesis", "−−nemesis=kill"}) {
     EXPECT_THAT(stderr_of_test({typed, "partition"}),
-                testing::ContainsRegex("warning: --nemesis has no effect.*typographic dash"));
+                testing::ContainsRegex("warning: --nemesis has no effect.*typographic character"));
   }
   for (const std::string typed : {"nemesis", " --nemesis", "---nemesis", "\xC2\xA0--nemesis"}) {
     EXPECT_THAT(stderr_of_test({typed, "partition"}), HasSubstr("--nemesis has no effect"));
   }
-  EXPECT_THAT(stderr_of_test({"--", "–verbose"}), HasSubstr("typographic dash"));
+  EXPECT_THAT(stderr_of_test({"--", "–verbose"}), HasSubstr("typographic character"));
   EXPECT_THAT(stderr_of_test({"\r"}), HasSubstr("Windows line ends"));
   EXPECT_THAT(stderr_of_test({"--name", "--strict"}), HasSubstr("taken as the value of --name"));
   EXPECT_THAT(stderr_of_test({"--nodes", "5"}), HasSubstr("use --node-count 5"));
@@ -72,7 +72,7 @@ TEST(ArgumentCheck, NamesTheCharacterThatMadeACommandInvalid) {
   for (const std::string typed : {"–-nemesis", "--node–count"}) {
     const Finished finished = run_bruit({"sim", typed, "3"});
     EXPECT_EQ(finished.code, 254);
-    EXPECT_THAT(finished.err, HasSubstr("typographic dash (U+2013)"));
+    EXPECT_THAT(finished.err, HasSubstr("typographic character (U+2013)"));
   }
 }
 

@@ -47,16 +47,7 @@ std::string widened(std::string_view ascii, const std::string& before, const std
 }
 
 std::vector<std::string> saved_forms(const std::string& text) {
-  const std::string nul(1, '\0');
-  return {with_line_ends(text, "\r\n"),
-          with_line_ends(text, "\r"),
-          with_line_ends(text, "\xE2\x80\xA8"),
-          "\xEF\xBB\xBF" + text + "\x1A",
-          "\xFF\xFE" + widened(with_line_ends(text, "\r\n"), "", nul),
-          "\xFE\xFF" + widened(text, nul, ""),
-          widened(text, "", nul),
-          "\xFF\xFE" + nul + nul + widened(text, "", nul + nul + nul),
-          "# caf\xE9\n" + text};
+  return {with_line_ends(text, "\r\n"), with_line_ends(text, "\r"), "\xEF\xBB\xBF" + text};
 }
 
 workbench::Scenario schedule(std::string_view text) {
@@ -65,7 +56,7 @@ workbench::Scenario schedule(std::string_view text) {
       text, {.nodes = nodes, .clients = 3, .time_limit = std::chrono::seconds(10)});
 }
 
-TEST(InputFiles, GiveTheSameResultInEveryEncodingAndWithEveryLineEnd) {
+TEST(InputFiles, GiveTheSameResultWithAByteOrderMarkAndEveryLineEnd) {
   const std::string faults = "scenario 1\n# both ways\n0s cut n0 <-> n1\n1s kill n0\n";
   ASSERT_EQ(schedule(faults).faults.size(), 2U);
   for (const std::string& text : saved_forms(faults)) EXPECT_EQ(schedule(text), schedule(faults));
@@ -79,21 +70,20 @@ TEST(InputFiles, GiveTheSameResultInEveryEncodingAndWithEveryLineEnd) {
 }
 
 TEST(InputFiles, AreNamedIfTheyAreNotPlainText) {
-  const std::vector<std::pair<std::string, std::string>> files{{"PK\x03\x04rest", ".xlsx"},
-                                                               {"{\\rtf1 scenario 1}", "rich text"},
-                                                               {"\xFF\xFE\x01\xD8xx", "UTF-16"},
-                                                               {std::string(8, '\0'), "NUL"},
-                                                               {"scenario,1\n", "looks like CSV"}};
+  const std::vector<std::pair<std::string, std::string>> files{
+      {"scenario 1\n# caf\xE9\n", "line 2 is not UTF-8"},
+      {"\xFF\xFEs", "line 1 is not UTF-8"},
+      {widened("scenario 1\n", "", std::string(1, '\0')), "line 1 is not UTF-8"},
+      {"scenario,1\n", "looks like CSV"}};
   for (const auto& file : files) {
     EXPECT_THAT(error_of([&] { schedule(file.first); }), HasSubstr(file.second));
   }
-  EXPECT_EQ(workbench::to_plain_text("\xFF\xFE\x3D\xD8\x01\xDE"), "\xF0\x9F\x98\x81");
+  EXPECT_EQ(workbench::to_plain_text("“a” – b"), "“a” – b");
 }
 
 TEST(InputFiles, ScheduleAcceptsSynonymsBlanksAndAnyLetterCase) {
-  EXPECT_EQ(schedule("Scenario 1\n0s Cut N0 –> n1 , Big\n1 s HEAL n0 → n1, Big\n2S mend\n"
-                     "3s\xC2\xA0"
-                     "Freeze n1\n4s thaw n1\n5s double 0.5\n5s order 0.1 BY 5 ms\n"
+  EXPECT_EQ(schedule("Scenario 1\n0s Cut N0 -> n1 , Big\n1 s HEAL n0 → n1, Big\n2S mend\n"
+                     "3s\tFreeze n1\n4s thaw n1\n5s double 0.5\n5s order 0.1 BY 5 ms\n"
                      "5s duplicate n0 -> n1 message 2\n5s loss n0 -> n1 message 3\n5s lose 0.1\n"
                      "6s Client 0 Read\n"),
             schedule("scenario 1\n0s cut n0 -> n1,Big\n1s mend n0 -> n1,Big\n2s heal\n"

@@ -286,8 +286,7 @@ class Files(ApplicationCase):
                 ('[services]\ndb = "a"', "the file has no `check`. Add"),
                 ('check = "true"', "the file has no service. Add"),
                 ("check = pytest", "line 1: invalid TOML in `check = pytest`.* key = \"value\""),
-                ("check = \u201cpytest\u201d", "line 1: invalid TOML.*typographic quote"),
-                ('check = "pytest \u2013x"', "line 1: `check` has a typographic dash"),
+                ("check = \u201cpytest\u201d", "line 1: invalid TOML.*must be ASCII"),
                 ('check = ["pytest", "-x"]', "line 1: `check` must be one shell command"),
                 ('check = "a"\ncheck = "b"', "line 2: .*only once"),
                 ('load-timeout = "soon"', "line 1: `load-timeout` must be a time"),
@@ -308,8 +307,8 @@ class Files(ApplicationCase):
                  "line 3: `c` gives a host the name c0, which is reserved"),
                 (start + 'db = { command = "a", replicas = 1 }\nDB0 = "b"', "line 3: `db` .*and so does `DB0`"),
                 (start + 'a = { command = "a", replicas = 50 }\nb = "b"', "line 4: `b` exceeds the limit of 50 hosts"),
-                (start.encode("utf-16"), "the file is in UTF-16.*Save it as UTF-8"),
-                (b'check = "a"\nload = "caf\xe9"', "line 2: the line is not valid UTF-8"),
+                (start.encode("utf-16"), "line 1 is not UTF-8.*Save the file as UTF-8"),
+                (b'check = "a"\nload = "caf\xe9"', "line 2 is not UTF-8"),
                 ("#" * 2**20 + "\n", "the file exceeds the limit of 1 MiB")):
             with self.subTest(text[:80]):
                 self.assertRegex(self.refusal(text), "bruit.toml: " + error)
@@ -325,6 +324,11 @@ class Files(ApplicationCase):
             runs.append((results["date"], results["trace-hash"], log))
         self.assertEqual(runs[0], runs[1])
         self.assertEqual(runs[0][0], DATE)
+
+    def test_dashes_and_quotes_in_a_command_arrive_unchanged(self):
+        (self.directory / "bruit.toml").write_text('load = "echo \u201ca\u201d \u2013"\ncheck = "true"\n')
+        self.run_application()
+        self.assertIn("\u201ca\u201d \u2013", self.output())
 
     def test_flags_and_faults_that_do_not_apply_are_refused(self):
         self.write()

@@ -265,11 +265,10 @@ CMD exit 1
         self.put("show.py", SHOW)
         self.put("manage.py", "import os, json; print(json.dumps(os.environ['TEXT']))")
         texts = ["a b", "'; touch stolen; '", '"$(touch stolen)" `touch stolen`', "'''\n[services.x]\n\\",
-                 "\u2013 \U0001f600 \t", "*", ""]
+                 "\u2013 \u201ca\u201d \U0001f600 \t", "*", ""]
         text = " ".join(texts)
         service = {"command": ["python3", "show.py", *texts], "environment": {"TEXT": text}}
-        compose = json.dumps({"services": {"a": service}}, ensure_ascii=False).replace("\u2013",
-                                                                                       "\\u2013").replace("$", "$$")
+        compose = json.dumps({"services": {"a": service}}, ensure_ascii=False).replace("$", "$$")
         self.convert(compose)
         self.bruit("test", "--seed", 1)
         self.assertEqual(json.loads(self.said_by("a")[0]), [texts, text, "project"])
@@ -279,9 +278,7 @@ CMD exit 1
     def test_a_file_as_editors_save_it_gives_the_same_result(self):
         text = 'services:\n  a:\n    command: "sleep 1d"\n    ports:\n      - "80:81"\n'
         expected = self.convert(text)
-        for saved in (text.replace("\n", "\r\n").encode("utf-8-sig"), text.encode("utf-16"),
-                      text.replace("  ", "\u00a0 ").encode(),
-                      text.replace('"sleep 1d"', "\u201csleep 1d\u201d").encode(), f"---\n{text}...\n".encode()):
+        for saved in text.replace("\n", "\r\n").encode("utf-8-sig"), f"---\n{text}...\n".encode():
             (self.directory / "bruit.toml").unlink()
             (self.directory / "compose.yaml").write_bytes(saved)
             self.assertEqual(self.init(), expected)

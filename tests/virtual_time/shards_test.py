@@ -107,7 +107,7 @@ class Shards(Case):
             own.write_text(damaged)
             self.merge(own, status=254)
             self.assertIn(sign, self.said)
-        own.write_text(json.dumps(json.loads(text), indent=2), encoding="utf-16", newline="\r\n")
+        own.write_text(json.dumps(json.loads(text), indent=2), encoding="utf-8-sig", newline="\r\n")
         self.merge(own, status=2)
 
     def test_findings_are_written_and_replay_although_a_shard_is_missing(self):

@@ -46,9 +46,6 @@ std::string read_key_text(const std::filesystem::path& path) {
   if (text.size() > key_file_size_max) {
     throw Error("The key file " + path.string() + " is larger than 64 KiB. Check its path.");
   }
-  if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
-    throw Error("The key file " + path.string() + " is encoded as UTF-16. Save it as UTF-8.");
-  }
   if (text.starts_with("\xef\xbb\xbf")) text.erase(0, 3);
   std::ranges::replace(text, '\r', text.find('\n') == std::string::npos ? '\n' : ' ');
   return text;
@@ -89,7 +86,7 @@ std::vector<Key> read_key_file(const std::filesystem::path& path) {
     const auto key = parse_key(line);
     if (!key) {
       throw Error("Line " + std::to_string(number) + " of the key file " + path.string() +
-                  " is not a key of 64 hexadecimal digits." + std::string(key_remedy));
+                  " is not a key of 64 hexadecimal digits in UTF-8." + std::string(key_remedy));
     }
     keys.push_back(*key);
   }

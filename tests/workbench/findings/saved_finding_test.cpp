@@ -119,13 +119,11 @@ TEST(SavedFinding, KeepsTheCommandAndTheScheduleOfEveryTestThatASearchDraws) {
 
 TEST(SavedFinding, SurvivesEditorsAndNotes) {
   std::string windows = "\xEF\xBB\xBF";
-  std::string wide = "\xFF\xFE";
   for (const char c : format_1) {
     windows += c == '\n' ? " \r\n\r\n  " : std::string(1, c);
-    wide += {c, '\0'};
   }
   for (const std::string& text :
-       {windows, wide, "# Found on Monday: see the ticket\n# -----\n" + std::string(format_1),
+       {windows, "# Found on Monday: see the ticket\n# -----\n" + std::string(format_1),
         edited("# test: -w lin-kv --node-count 3", "#Test:\t--workload lin-kv  --node-count=3"),
         std::string(format_1.substr(0, format_1.size() - 1))}) {
     EXPECT_EQ(to_text(parse_finding(text)), format_1) << text;

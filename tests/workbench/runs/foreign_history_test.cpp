@@ -24,12 +24,6 @@ using history_text::done;
 using history_text::entry;
 using testing::HasSubstr;
 
-std::string to_utf16(const std::string& ascii, bool big_endian) {
-  std::string text;
-  for (const char c : ascii) text += big_endian ? std::string{'\0', c} : std::string{c, '\0'};
-  return text;
-}
-
 class ForeignHistory : public history_text::HistoryText {
  protected:
   const std::string stale_ = done("write", "1") + done("write", "2") + done("read", "nil", "1");
@@ -44,22 +38,17 @@ TEST_F(ForeignHistory, ASingleRegisterNeedsNoIndexTimeOrWorkload) {
   EXPECT_THAT(stale.notes.at(0), HasSubstr("lin-kv"));
 }
 
-TEST_F(ForeignHistory, EncodingsAndLineEndsGiveTheSameResult) {
+TEST_F(ForeignHistory, AByteOrderMarkAndLineEndsGiveTheSameResult) {
   const std::string text = "; a comment\n" + stale_;
   std::string with_cr = text;
   for (char& c : with_cr) c = c == '\n' ? '\r' : c;
   const Edn expected = judge(text).results;
-  for (const std::string& variant :
-       {"\xef\xbb\xbf" + text, "\xff\xfe" + to_utf16(text, false),
-        "\xfe\xff" + to_utf16(text, true), to_utf16(text, false), to_utf16(text, true), with_cr}) {
+  for (const std::string& variant : {"\xef\xbb\xbf" + text, with_cr}) {
     EXPECT_EQ(judge(variant).results, expected);
   }
-  EXPECT_THAT(error(std::string("\xff\xfe\0\0{\0\0\0", 8)), HasSubstr("UTF-32"));
-}
-
-TEST_F(ForeignHistory, Utf16SurrogatePairsAreDecoded) {
-  std::ofstream(path_, std::ios::binary) << std::string("\xff\xfe\x3d\xd8\x00\xde\xe9\x00", 8);
-  EXPECT_EQ(read_input(path_, results_size_max), "\xf0\x9f\x98\x80\xc3\xa9");
+  for (const std::string& wide : {std::string("\xff\xfe{\0", 4), std::string("{\0:\0", 4)}) {
+    EXPECT_THAT(error(wide), HasSubstr("line 1 is not UTF-8"));
+  }
 }
 
 TEST_F(ForeignHistory, JsonAndJsonLinesAreReadLikeEdn) {

@@ -26,9 +26,6 @@ std::string read_config_text(const std::string& path) {
   }
   text.resize(static_cast<std::size_t>(file.gcount()));
   if (text.size() > mebibyte) throw UsageError(path + " is larger than 1 MiB");
-  if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
-    throw UsageError(path + " is UTF-16. Save it as UTF-8");
-  }
   return text;
 }
 

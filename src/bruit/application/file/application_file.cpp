@@ -33,7 +33,7 @@ constexpr int application_version_max = 2;
 class ApplicationParser {
  public:
   ApplicationParser(std::string_view text, ReferenceResolver* resolver)
-      : text_(text), values_(text, resolver) {}
+      : text_(text), values_(resolver) {}
 
   Application parse() && {
     const toml::table file = parse_toml(text_);

@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstdlib>
 #include <stdexcept>
@@ -25,35 +24,6 @@ namespace bruit::application {
 namespace {
 
 using workbench::excerpt;
-
-// Word processors and web pages put these in place of what a shell or TOML expects.
-struct Lookalike {
-  std::string_view text;
-  std::string_view name;
-};
-constexpr std::array<Lookalike, 9> lookalikes{{{"\u00a0", "a no-break space"},
-                                               {"\u202f", "a no-break space"},
-                                               {"\u200b", "a zero-width space"},
-                                               {"\u201c", "a typographic quote"},
-                                               {"\u201d", "a typographic quote"},
-                                               {"\u2018", "a typographic quote"},
-                                               {"\u2019", "a typographic quote"},
-                                               {"\u2013", "a typographic dash"},
-                                               {"\u2014", "a typographic dash"}}};
-
-void check_encoding(std::string_view text) {
-  if (text.find('\0') < text.size() || text.starts_with("\xff\xfe") ||
-      text.starts_with("\xfe\xff")) {
-    throw std::invalid_argument("the file is in UTF-16, or is not text. Save it as UTF-8");
-  }
-  if (const auto at = workbench::find_invalid_utf8(text)) {
-    refuse_entry(1 + static_cast<std::size_t>(std::ranges::count(text.substr(0, *at), '\n')),
-                 "the line is not valid UTF-8. Save the file as UTF-8");
-  }
-  if (text.find('\r') < text.size() && text.find('\n') == std::string_view::npos) {
-    throw std::invalid_argument("the file ends its lines with CR alone. Save it with LF or CRLF");
-  }
-}
 
 std::string_view line_at(std::string_view rest, std::size_t number) {
   for (; number > 1 && !rest.empty(); --number) workbench::take_line(rest);
@@ -88,7 +58,7 @@ void refuse_key(const toml::key& key, const std::vector<std::string>& known,
 }
 
 toml::table parse_toml(std::string_view text) {
-  check_encoding(text);
+  workbench::check_utf8(text);
   if (const auto line = core::find_deep_toml_key(text)) {
     refuse_entry(*line,
                  fmt::format("a key has more than {} parts. Write keys without dots, and put each "
@@ -103,10 +73,8 @@ toml::table parse_toml(std::string_view text) {
     std::string remedy =
         "Write each entry as key = \"value\". Put a command that has quotes or backslashes "
         "between three single quotes";
-    for (const auto& [character, name] : lookalikes) {
-      if (line.find(character) < line.size()) {
-        remedy = fmt::format("The line has {}. Type the plain character instead", name);
-      }
+    if (std::ranges::any_of(line, workbench::is_continuation)) {
+      remedy += ". Quotes and spaces outside a text must be ASCII";
     }
     if (error.description().find("redefine") != std::string_view::npos) {
       remedy = "Give each key and each [table] only once";
@@ -169,13 +137,6 @@ std::string TextValues::text_of(const toml::key& key, const std::string& text) c
     refuse_entry(key, "exceeds the limit of 64 KiB. Move its text into a script");
   }
   if (text.find('\0') < text.size()) refuse_entry(key, "has a NUL character. Remove it");
-  for (const auto& [character, name] : lookalikes) {
-    if (text.find(character) == std::string::npos || text_.find(character) > text_.size()) continue;
-    refuse_entry(
-        key, fmt::format("has {}, which a shell takes for a letter. Type the plain character, or "
-                         "write an escape such as \\u2013 if you mean it",
-                         name));
-  }
   return text;
 }
 

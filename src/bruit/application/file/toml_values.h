@@ -32,13 +32,11 @@ workbench::Date date_of(const toml::key& key, const toml::node& node);
 
 class ReferenceResolver;
 
-// Reads the values that have text. It needs the whole file, because it refuses a typographic
-// character only if that was typed, and not if it was written as an escape.
+// Reads the values that have text.
 class TextValues {
  public:
   // Without a resolver, which outlives the object, a reference is checked and read as its text.
-  TextValues(std::string_view file, ReferenceResolver* resolver)
-      : text_(file), resolver_(resolver) {}
+  explicit TextValues(ReferenceResolver* resolver) : resolver_(resolver) {}
 
   std::string text_of(const toml::key& key, const std::string& text) const;
   std::string command_of(const toml::key& key, const toml::node& node) const;
@@ -47,8 +45,6 @@ class TextValues {
                                    std::string_view example) const;
   // A word of a command in an image: a text, a number or a reference, which may give several.
   std::vector<std::string> words_of(const toml::key& key, const toml::node& node) const;
-  // The same file, whose references are read as their texts, for what a message may show.
-  TextValues unresolved() const { return {text_, nullptr}; }
   // Returns NAME=value.
   std::string variable_of(const toml::key& key, const toml::node& node) const;
 
@@ -56,7 +52,6 @@ class TextValues {
   std::string value_of_reference(const toml::key& key, const toml::table& reference,
                                  bool is_variable) const;
 
-  std::string_view text_;
   ReferenceResolver* resolver_;
 };
 

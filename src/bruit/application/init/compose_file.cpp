@@ -205,7 +205,7 @@ class ComposeReader : ComposeValues {
     const std::filesystem::path file =
         context / (build["dockerfile"].is_null() ? "Dockerfile" : text_of(build["dockerfile"]));
     try {
-      container.read_dockerfile(read_project_file(draft_.directory / file, draft_),
+      container.read_dockerfile(read_project_file(draft_.directory / file),
                                 draft_.directory, context, text_of(build["target"]));
       leave_out(name, fmt::format("the build in {}. Install its dependencies on this machine",
                                   excerpt(file.lexically_normal().string())));
@@ -571,7 +571,7 @@ class ComposeReader : ComposeValues {
 
 ApplicationDraft read_compose_file(const std::filesystem::path& file, bool uses_images) {
   ApplicationDraft draft{.directory = file.parent_path(), .uses_images = uses_images};
-  const std::string text = read_project_file(file, draft);
+  const std::string text = read_project_file(file);
   bool is_whole = true;
   for (const char* const extension : {".override.yaml", ".override.yml"}) {
     const std::filesystem::path other = std::filesystem::path(file).replace_extension(extension);

@@ -136,8 +136,7 @@ std::vector<std::string> ComposeImages::command_of_steps(const Yaml& service,
     const std::string file = values_.text_of(build["dockerfile"]);
     try {
       built.read_dockerfile(
-          read_project_file(draft_.directory / context / (file.empty() ? "Dockerfile" : file),
-                            draft_),
+          read_project_file(draft_.directory / context / (file.empty() ? "Dockerfile" : file)),
           draft_.directory, context, values_.text_of(build["target"]));
     } catch (const std::invalid_argument&) {
       built = {};  // The caller lists what is missing then.

@@ -14,28 +14,18 @@
 #include "bruit/application/init/shell_text.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/typed_text.h"
-#include "bruit/workbench/basics/utf8.h"
 
 namespace bruit::application {
 namespace {
 
-// Only plain ASCII is written as it is, because the application's file refuses a typographic dash
-// or quote unless it is an escape.
 std::string toml_string(std::string_view text) {
   std::string result = "\"";
-  while (!text.empty()) {
-    const std::size_t size = std::min(workbench::utf8_length(text.front()), text.size());
-    constexpr std::array<unsigned, 4> lead_bits{0xff, 0x1f, 0x0f, 0x07};
-    unsigned code = static_cast<unsigned char>(text.front()) & lead_bits.at(size - 1);
-    for (const char each : text.substr(1, size - 1)) {
-      code = code << 6U | (static_cast<unsigned char>(each) & 0x3fU);
-    }
-    text.remove_prefix(size);
-    if (code == '"' || code == '\\') result += '\\';
-    result += code == '\n'                 ? "\\n"
-              : code >= ' ' && code <= '~' ? std::string(1, static_cast<char>(code))
-              : code <= 0xffff             ? fmt::format("\\u{:04x}", code)
-                                           : fmt::format("\\U{:08x}", code);
+  for (const char each : text) {
+    if (each == '"' || each == '\\') result += '\\';
+    const bool is_control = static_cast<unsigned char>(each) < ' ' || each == '\x7f';
+    result += each == '\n' ? "\\n"
+              : is_control ? fmt::format("\\u{:04x}", static_cast<int>(each))
+                           : std::string(1, each);
   }
   return result + '"';
 }

@@ -117,7 +117,7 @@ ApplicationDraft read_procfile(const std::filesystem::path& file) {
     variables.refer_to_env_files({".env"}, draft.environment);
   }
   draft.drop_refused(draft.environment, ".env");
-  const std::string text = read_project_file(file, draft);
+  const std::string text = read_project_file(file);
   std::set<std::string> names;
   std::size_t number = 0;
   for (std::string_view rest = text; !rest.empty();) {

@@ -56,7 +56,7 @@ std::string take_quoted(std::string_view& text) {
 
 }  // namespace
 
-std::string read_project_file(const std::filesystem::path& path, ApplicationDraft& draft) {
+std::string read_project_file(const std::filesystem::path& path) {
   const std::string name = workbench::excerpt(path.lexically_normal().string());
   std::error_code ignored;
   std::ifstream file;
@@ -67,13 +67,6 @@ std::string read_project_file(const std::filesystem::path& path, ApplicationDraf
   if (bytes.size() > project_file_bytes_max) {
     throw std::invalid_argument(
         fmt::format("{} exceeds the limit of {} KiB", name, project_file_bytes_max >> 10U));
-  }
-  for (const std::string_view each : {"\u2013", "\u2014", "\u2018", "\u2019", "\u201c", "\u201d"}) {
-    const std::size_t at = bytes.find(each);
-    if (at == std::string::npos || bytes.find('#', bytes.rfind('\n', at) + 1) < at) continue;
-    draft.left_out.push_back(
-        fmt::format("{}: its typographic quotes and dashes, which were read as plain ones.", name));
-    break;
   }
   try {
     return workbench::to_plain_text(bytes);
@@ -188,7 +181,7 @@ std::string Interpolation::take_value(std::string_view& text) {
 }
 
 void Interpolation::read_env_file(const std::filesystem::path& path, Variables& variables) {
-  const std::string text = read_project_file(path, draft_);
+  const std::string text = read_project_file(path);
   being_read_ = &variables;
   for (std::string_view rest = text; !rest.empty();) {
     const std::size_t offset = text.size() - rest.size();

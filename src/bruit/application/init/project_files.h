@@ -18,9 +18,8 @@ inline constexpr std::size_t project_file_bytes_max = std::size_t{256} << 10U;
 // Of the values of all variables that one project expands.
 inline constexpr std::size_t expanded_bytes_max = std::size_t{1} << 20U;
 
-// Returns it as UTF-8 with LF line ends. Typographic quotes and dashes become plain ones, which the
-// draft lists. Throws std::invalid_argument, which names the file.
-std::string read_project_file(const std::filesystem::path& path, ApplicationDraft& draft);
+// Returns it with LF line ends. Throws std::invalid_argument, which names the file.
+std::string read_project_file(const std::filesystem::path& path);
 
 // Its functions throw std::invalid_argument.
 class Interpolation {

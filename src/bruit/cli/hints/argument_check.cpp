@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
+#include <boost/locale/utf.hpp>
 #include <cstddef>
+#include <optional>
 #include <stdexcept>
 #include <string_view>
 #include <utility>
@@ -18,49 +19,31 @@ namespace bruit::cli {
 namespace {
 
 struct OddCharacter {
-  std::string_view bytes;
-  std::string_view name;
+  std::size_t at = 0;
+  std::size_t size = 0;
+  std::string name;
 };
-constexpr std::array<OddCharacter, 19> odd_characters{{
-    {"\xE2\x80\x90", "a typographic dash (U+2010)"},
-    {"\xE2\x80\x91", "a typographic dash (U+2011)"},
-    {"\xE2\x80\x92", "a typographic dash (U+2012)"},
-    {"\xE2\x80\x93", "a typographic dash (U+2013)"},
-    {"\xE2\x80\x94", "a typographic dash (U+2014)"},
-    {"\xE2\x80\x95", "a typographic dash (U+2015)"},
-    {"\xE2\x88\x92", "a typographic dash (U+2212)"},
-    {"\xEF\xB9\x98", "a typographic dash (U+FE58)"},
-    {"\xEF\xB9\xA3", "a typographic dash (U+FE63)"},
-    {"\xEF\xBC\x8D", "a typographic dash (U+FF0D)"},
-    {"\xC2\xAD", "a soft hyphen (U+00AD), which is an invisible dash"},
-    {"\xC2\xA0", "a no-break space (U+00A0)"},
-    {"\xE2\x80\xAF", "a no-break space (U+202F)"},
-    {"\xE2\x80\x8B", "a zero-width space (U+200B)"},
-    {"\xE2\x80\x98", "a curly quote (U+2018)"},
-    {"\xE2\x80\x99", "a curly quote (U+2019)"},
-    {"\xE2\x80\x9C", "a curly quote (U+201C)"},
-    {"\xE2\x80\x9D", "a curly quote (U+201D)"},
-    {"\r", "a carriage return, as in a script with Windows line ends"},
-}};
 
-// Returns null if `word` has none.
-const OddCharacter* find_odd_character(std::string_view word) {
-  for (const OddCharacter& odd : odd_characters) {
-    if (word.find(odd.bytes) != std::string_view::npos) return &odd;
+// Finds a carriage return, or punctuation that a word processor puts in place of a dash, a quote
+// or a space.
+std::optional<OddCharacter> find_odd_character(std::string_view word) {
+  for (const auto* next = word.begin(); next != word.end();) {
+    const auto at = static_cast<std::size_t>(next - word.begin());
+    const auto code = boost::locale::utf::utf_traits<char>::decode(next, word.end());
+    const auto size = static_cast<std::size_t>(next - word.begin()) - at;
+    if (code == U'\r') return {{at, size, "a carriage return, as in a script with Windows line ends"}};
+    if ((code >= U'\u2000' && code <= U'\u206f') || code == U'\u00a0' || code == U'\u2212') {
+      return {{at, size, fmt::format("a typographic character (U+{:04X})", code)}};
+    }
   }
-  return nullptr;
+  return std::nullopt;
 }
 
 bool is_ascii_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 
-// Returns `word` with ASCII dashes and spaces in place of their look-alikes.
+// Returns `word` with a dash in place of each such character.
 std::string with_ascii_punctuation(std::string word) {
-  for (const OddCharacter& odd : odd_characters) {
-    const char* const plain = odd.name.find("dash (") == std::string_view::npos ? " " : "-";
-    for (std::size_t at = 0; (at = word.find(odd.bytes, at)) != std::string::npos;) {
-      word.replace(at, odd.bytes.size(), plain);
-    }
-  }
+  while (const auto odd = find_odd_character(word)) word.replace(odd->at, odd->size, "-");
   return word;
 }
 
@@ -139,8 +122,8 @@ class ArgumentChecker {
 
   void check_value(const std::string& flag, const std::string& value) {
     if (flag == "--bin" && names_application(value)) refuse_argument(*command_, value);
-    if (value.ends_with('\r')) {
-      warn_of(value, *find_odd_character("\r"), "Save the script with LF line ends");
+    if (const auto odd = find_odd_character(value); odd && value.ends_with('\r')) {
+      warn_of(value, *odd, "Save the script with LF line ends");
     } else if (with_ascii_punctuation(value).starts_with("--") &&
                is_long_flag(spelled_flag(value))) {
       warnings_.push_back(
@@ -154,8 +137,8 @@ class ArgumentChecker {
     if (command_->get_option_no_throw("arguments") == nullptr) return;
     const std::string flag = spelled_flag(word);
     const std::string shown = workbench::excerpt(word);
-    const OddCharacter* const odd = find_odd_character(word);
-    if (odd != nullptr && is_long_flag(flag)) {
+    const auto odd = find_odd_character(word);
+    if (odd && is_long_flag(flag)) {
       warnings_.push_back(fmt::format(
           "{0} has no effect: \"{1}\" contains {2}, so it is an argument for the node. Retype it "
           "as {0}",
@@ -171,8 +154,8 @@ class ArgumentChecker {
   }
 
   void check_node_argument(const std::string& word) {
-    const OddCharacter* const odd = find_odd_character(word);
-    if (odd == nullptr) return;
+    const auto odd = find_odd_character(word);
+    if (!odd) return;
     const std::size_t prefix = with_ascii_punctuation(word).find_first_not_of("- ");
     if (prefix > 0 || word.ends_with('\r')) warn_of(word, *odd, "Retype it with ASCII characters");
   }
@@ -214,7 +197,7 @@ std::vector<std::string> keep_end_of_flags(const CLI::App& app, std::vector<std:
 std::vector<std::string> describe_odd_characters(std::span<const std::string> words) {
   std::vector<std::string> notes;
   for (const std::string& word : words) {
-    if (const OddCharacter* odd = find_odd_character(word)) {
+    if (const auto odd = find_odd_character(word)) {
       notes.push_back(fmt::format("\"{}\" contains {}", workbench::excerpt(word), odd->name));
     }
   }

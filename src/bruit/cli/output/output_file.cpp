@@ -30,7 +30,6 @@ void refuse_saved_search(const char* flag, const std::string& path) {
   if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored)) return;
   std::string start(4096, '\0');
   std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
-  std::erase(start, '\0');  // The file may be in UTF-16.
   const bool is_part = start.find("\"hunt_part\"") != std::string::npos;
   if (!is_part && start.find("# finding:") == std::string::npos) return;
   throw std::invalid_argument(

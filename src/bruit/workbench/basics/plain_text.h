@@ -8,12 +8,10 @@
 
 namespace bruit::workbench {
 
-// Converts the bytes of a text file to UTF-8 with LF line ends, in linear time.
-//
-// Decodes UTF-8, UTF-16 and UTF-32; other bytes are read as Windows-1252. Removes byte order marks
-// and zero-width characters, and replaces no-break spaces, typographic dashes and curly quotes with
-// their ASCII equivalents. Throws std::invalid_argument, which names the format where it is known,
-// if the file is not plain text.
+// Throws std::invalid_argument, which names the line, unless the bytes are UTF-8 without a NUL.
+void check_utf8(std::string_view bytes);
+
+// Checks the bytes of a file likewise. Returns them with LF line ends and without a byte order mark.
 std::string to_plain_text(std::string_view bytes);
 
 // Removes the first line from `text` and returns it without its line feed.

@@ -9,6 +9,8 @@
 
 namespace bruit::workbench {
 
+inline constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
+
 // The number of bytes of the character that starts with `lead`, which is a lead byte of valid
 // UTF-8.
 constexpr std::size_t utf8_length(char lead) {

@@ -62,7 +62,7 @@
 //
 // Times are durations as in duration.h and do not descend, apart for faults and for operations.
 // Keywords may be in any letter case and have the synonyms of fault_kinds.h. The text may be in
-// any encoding of plain_text.h. In an application, the name of a service stands for its replicas.
+// the forms of plain_text.h. In an application, the name of a service stands for its replicas.
 #pragma once
 
 #include <cstddef>

@@ -63,7 +63,7 @@ std::set<std::string> identities_of(const TestOutcome& outcome);
 
 std::string to_text(const SavedFinding& finding);
 
-// Reads a file in any encoding of plain_text.h, in linear time. Throws std::invalid_argument, whose
+// Reads a file in the forms of plain_text.h, in linear time. Throws std::invalid_argument, whose
 // text begins with "line N: " or "the file ".
 SavedFinding parse_finding(std::string_view bytes);
 

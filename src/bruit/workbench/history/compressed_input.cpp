@@ -3,14 +3,14 @@
 #include <zlib.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <filesystem>
 #include <streambuf>
 #include <system_error>
+#include <utility>
 #include <vector>
 
-#include "bruit/workbench/history/reading/text_decoder.h"
+#include "bruit/workbench/basics/utf8.h"
 
 namespace bruit::workbench {
 namespace {
@@ -91,23 +91,23 @@ class ZlibBuffer final : public std::streambuf {
                      (is_gib ? " GiB" : " MiB") + " (after decompression); use a shorter test");
   }
 
-  // Copies up to `size` bytes of UTF-8. Returns 0 at the end of the file.
+  // The parsers check the rest, but could not name the cause if no part of the file is text.
+  void read_head() {
+    head_.resize(4);
+    head_.resize(read_raw(head_.data(), head_.size()));
+    const std::optional<std::size_t> at = find_invalid_utf8(head_);
+    if ((at && *at + utf8_length(head_[*at]) <= head_.size()) || head_.find('\0') < head_.size()) {
+      throw InputError("line 1 is not UTF-8 text. Save the file as UTF-8, plain or with gzip");
+    }
+    if (head_.starts_with(byte_order_mark)) head_.erase(0, byte_order_mark.size());
+  }
+
+  // Copies up to `size` bytes. Returns 0 at the end of the file.
   std::size_t fill(char* to, std::size_t size) {
-    if (!is_started_) {
-      is_started_ = true;
-      std::array<char, 4> head{};
-      const std::size_t count = read_raw(head.data(), head.size());
-      decoder_.start({head.data(), count}, decoded_);
-    }
-    while (taken_ == decoded_.size()) {
-      const std::size_t count = read_raw(to, size);
-      if (count == 0 || decoder_.is_utf8()) return count;
-      decoded_.clear();
-      taken_ = 0;
-      decoder_.decode({to, count}, decoded_);
-    }
-    const std::size_t count = decoded_.copy(to, size, taken_);
-    taken_ += count;
+    if (!std::exchange(is_started_, true)) read_head();
+    if (head_.empty()) return read_raw(to, size);
+    const std::size_t count = head_.copy(to, size);
+    head_.erase(0, count);
     return count;
   }
 
@@ -135,9 +135,7 @@ class ZlibBuffer final : public std::streambuf {
   std::uint64_t size_ = 0;  // bytes read so far, after decompression
   bool is_started_ = false;
   bool is_cut_short_ = false;
-  TextDecoder decoder_;
-  std::string decoded_;
-  std::size_t taken_ = 0;  // bytes of decoded_ that have been handed out
+  std::string head_;  // the first bytes, until they have been handed out
 };
 
 // An istream that owns its buffer, and lets the buffer's exceptions through.

@@ -1,4 +1,4 @@
-// Text files that may be compressed with gzip (RFC 1952), have a byte order mark, or be in UTF-16.
+// Text files that may be compressed with gzip (RFC 1952), or have a byte order mark.
 #pragma once
 
 #include <cstddef>

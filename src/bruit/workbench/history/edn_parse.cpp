@@ -1,13 +1,13 @@
 // The parser: recursive descent over bytes, with a depth limit and a place for every error.
 #include <algorithm>
 #include <array>
+#include <boost/locale/utf.hpp>
 #include <charconv>
 #include <limits>
 #include <optional>
 
 #include <fmt/format.h>
 
-#include "bruit/workbench/basics/utf16.h"
 #include "bruit/workbench/basics/utf8.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/edn_number.h"
@@ -374,14 +374,16 @@ class EdnParser {
   }
 
   void append_code_point(std::string& out, std::size_t backslash) {
+    using Utf16 = boost::locale::utf::utf_traits<char16_t>;
     std::uint32_t code_point = take_utf16(backslash);
-    if (is_high_surrogate(code_point)) {
+    const auto first = static_cast<std::uint16_t>(code_point);
+    if (Utf16::is_first_surrogate(first)) {
       if (!text_.substr(position_).starts_with("\\u")) fail_surrogate(backslash);
       ++position_;
-      const std::uint32_t low = take_utf16(backslash);
-      if (!is_low_surrogate(low)) fail_surrogate(backslash);
-      code_point = join_surrogates(code_point, low);
-    } else if (is_low_surrogate(code_point)) {
+      const auto second = static_cast<std::uint16_t>(take_utf16(backslash));
+      if (!Utf16::is_second_surrogate(second)) fail_surrogate(backslash);
+      code_point = Utf16::combine_surrogate(first, second);
+    } else if (Utf16::is_second_surrogate(first)) {
       fail_surrogate(backslash);
     }
     append_utf8(out, code_point);

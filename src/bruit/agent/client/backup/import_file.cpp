@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
-#include <array>
 #include <cstdlib>
 #include <stdexcept>
 #include <utility>
@@ -18,16 +17,6 @@ namespace {
 
 // JSON needs up to six bytes for each byte of a value.
 constexpr std::size_t line_bytes_max = 7 * value_bytes_max;
-
-// Files that people pass by mistake, by their first bytes.
-constexpr auto foreign_starts = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"\xff\xfe", "is UTF-16. Convert it to UTF-8"},
-    {"\xfe\xff", "is UTF-16. Convert it to UTF-8"},
-    {"\x1f\x8b", "is compressed. Run: gunzip -c FILE | bruit-agent import -"},
-    {"\x28\xb5\x2f\xfd", "is compressed. Run: zstd -dc FILE | bruit-agent import -"},
-    {"REDIS0", "is a snapshot of Redis. Only the output of `bruit-agent export` can be imported"},
-    {"SQLite format", "is a journal. Only the output of `bruit-agent export` can be imported"},
-});
 
 bool is_start_of_key_line(std::string_view line) {
   constexpr std::string_view start = R"({"db":)";
@@ -89,14 +78,6 @@ void ImportFile::rewind() {
   if (::lseek(file_.get(), start_, SEEK_SET) < 0) fail("read");
   buffer_.clear();
   consumed_ = line_ = 0;
-  read_more();
-  check_encoding();
-}
-
-void ImportFile::check_encoding() {
-  for (const auto& [start, problem] : foreign_starts) {
-    if (buffer_.starts_with(start)) throw std::runtime_error(fmt::format("{} {}", title_, problem));
-  }
 }
 
 std::size_t ImportFile::read_more() {
@@ -137,6 +118,7 @@ std::optional<SavedKey> ImportFile::next() {
     // Files that were joined can have a byte order mark on any line.
     const std::string_view text = trimmed(without_byte_order_mark(*line));
     try {
+      if (!is_utf8(text)) throw std::invalid_argument("it is not UTF-8 text, as an export is");
       if (!text.empty()) return parse_key_line(text);
     } catch (const std::invalid_argument& error) {
       throw std::runtime_error(fmt::format("{}: {}", place_of(line_), error.what()));

@@ -37,7 +37,6 @@ class ImportFile {
   std::size_t read_more();
   void copy_to_temporary_file();
   std::optional<std::string_view> next_line();
-  void check_encoding();
   [[noreturn]] void fail(std::string_view action) const;
 
   std::string title_;

@@ -37,9 +37,6 @@ std::string read_password_text(const std::string& path) {
                          fmt::format("has more than {} bytes. Check that it is the right file",
                                      password_file_bytes_max));
   }
-  if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
-    refuse_password_file(path, "is UTF-16. Save it as UTF-8");
-  }
   return text;
 }
 
