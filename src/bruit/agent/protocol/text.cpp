@@ -3,33 +3,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/locale/utf.hpp>
 
 namespace bruit::agent {
 namespace {
 
 bool is_control(char byte) { return static_cast<unsigned char>(byte) < 0x20 || byte == 0x7f; }
 
-// Returns the length of the UTF-8 character at the start of `text`, or 0 (RFC 3629, section 4).
+// Returns the length of the UTF-8 character at the start of `text`, or 0.
 std::size_t character_length(std::string_view text) {
-  const auto is_within = [&](std::size_t index, int low, int high) {
-    if (index >= text.size()) return false;
-    const int byte = static_cast<unsigned char>(text[index]);
-    return byte >= low && byte <= high;
-  };
-  const int first = static_cast<unsigned char>(text[0]);
-  if (first < 0x80) return 1;
-  if (first < 0xc2 || first > 0xf4) return 0;
-  int low = 0x80;
-  int high = 0xbf;
-  if (first == 0xe0) low = 0xa0;
-  if (first == 0xf0) low = 0x90;
-  if (first == 0xed) high = 0x9f;
-  if (first == 0xf4) high = 0x8f;
-  if (!is_within(1, low, high)) return 0;
-  if (first < 0xe0) return 2;
-  if (!is_within(2, 0x80, 0xbf)) return 0;
-  if (first < 0xf0) return 3;
-  return is_within(3, 0x80, 0xbf) ? 4 : 0;
+  namespace utf = boost::locale::utf;
+  const char* next = text.data();
+  const utf::code_point code = utf::utf_traits<char>::decode(next, text.data() + text.size());
+  return utf::is_valid_codepoint(code) ? static_cast<std::size_t>(next - text.data()) : 0;
 }
 
 }  // namespace
