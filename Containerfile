@@ -5,7 +5,7 @@ RUN apt-get update && apt-get install --yes --no-install-recommends git
 COPY . /bruit
 WORKDIR /bruit
 RUN bash -c 'root=$PWD; source scripts/setup.bash; install_packages build package' \
- && cmake --preset release -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF \
+ && cmake --preset release -DBUILD_TESTING=OFF \
  && cmake --build --preset release \
  && cd build/release && cpack -G DEB
 

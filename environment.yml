@@ -25,5 +25,4 @@ dependencies:
   - gtest
   - gmock
   - rapidcheck
-  - benchmark
   - pkg-config

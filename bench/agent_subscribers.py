@@ -14,12 +14,16 @@ import tempfile
 from pathlib import Path
 
 from agent_keys import Servers
-from agent_releases import receive
 from agent_systems import resp
 from agent_valkey import print_row
 
 MESSAGES = 10
 RATIO_MAX = 15
+
+
+def receive(connection: socket.socket, expected: bytes) -> None:
+    if connection.recv(len(expected), socket.MSG_WAITALL) != expected:
+        raise RuntimeError(f"an agent did not send {expected[:60]!r}")
 
 
 def cpu_seconds(pid: int) -> float:

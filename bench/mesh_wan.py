@@ -20,9 +20,12 @@ import tempfile
 import time
 from collections.abc import Iterator
 from multiprocessing.connection import Connection
+from pathlib import Path
 
 import wan
-from mesh_process import Member, listen, status, wait_for
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "tests/mesh"))
+from mesh_process import Member, listen, status, wait_for  # noqa: E402
 
 DELAY, BUDGET, RATE = 0.1, 0.6, 50
 

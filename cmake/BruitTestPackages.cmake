@@ -1,12 +1,9 @@
-# What only the tests and benchmarks need: all that is missing is named at once, with what to do about it.
+# What only the tests need: all that is missing is named at once, with what to do about it.
 # As in scripts/packages: CMake's name, the Debian package, what it is.
 set(needed "")
 if(BUILD_TESTING)
   list(APPEND needed "GTest|libgtest-dev and libgmock-dev|GoogleTest with GoogleMock"
     "rapidcheck|librapidcheck-dev|RapidCheck" "ZLIB|zlib1g-dev|zlib")
-endif()
-if(BRUIT_BENCH)
-  list(APPEND needed "benchmark|libbenchmark-dev|Google Benchmark")
 endif()
 
 set(missing "")
@@ -21,6 +18,6 @@ foreach(each IN LISTS needed)
   endif()
 endforeach()
 if(missing)
-  message(FATAL_ERROR "The tests and benchmarks need these missing packages:${missing}\n"
-    "Install it, or leave them out: cmake -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF, with --preset as before.")
+  message(FATAL_ERROR "The tests need these missing packages:${missing}\n"
+    "Install it, or leave them out: cmake -DBUILD_TESTING=OFF, with --preset as before.")
 endif()

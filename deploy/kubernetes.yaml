@@ -1,5 +1,5 @@
 # Three agents with volumes. docs/agent/deployment.md shows how to build the image and create the secret bruit-agent.
-# bench/agent_rollouts.py reads the flags, the mount paths and the grace period from this file.
+# tests/agent/agent_rollouts.py reads the flags, the mount paths and the grace period from this file.
 apiVersion: v1
 kind: Service
 metadata:

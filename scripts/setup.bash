@@ -369,7 +369,7 @@ build_unless_given() {
   [[ -z ${BRUIT:-} ]] || return 0
   install_packages build
   # An existing build keeps its options. A new one does without the libraries of the other tests.
-  [[ -e $root/build/release/build.ninja ]] || configure release -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF
+  [[ -e $root/build/release/build.ninja ]] || configure release -DBUILD_TESTING=OFF
   build release "$@"
 }
 

@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
       - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build'
-      - run: cmake --preset release -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF
+      - run: cmake --preset release -DBUILD_TESTING=OFF
       - run: cmake --build build/release --target bruit
       - run: build/release/bin/bruit hunt --strategy rounds --node-count 5 --for 10min ${{ matrix.arguments }}
       - uses: actions/upload-artifact@v4
@@ -50,7 +50,7 @@ jobs:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
       - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build'
-      - run: cmake --preset release -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF
+      - run: cmake --preset release -DBUILD_TESTING=OFF
       - run: cmake --build build/release --target bruit
       - run: |
           first=$((GITHUB_RUN_NUMBER * 1000000))
@@ -81,7 +81,7 @@ jobs:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
       - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build servers'
-      - run: cmake --preset release -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF
+      - run: cmake --preset release -DBUILD_TESTING=OFF
       - run: cmake --build build/release --target bruit bruit-agent
       - run: |
           export PATH="$PWD/build/release/bin:$PATH"
@@ -143,7 +143,7 @@ jobs:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
       - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build test long site node'
-      - run: cmake --preset release -DBRUIT_BENCH=OFF
+      - run: cmake --preset release
       - run: cmake --build build/release
       # Without virtual time, this fails, whereas the tests would be skipped.
       - run: build/release/bin/bruit challenge 1 --virtual-time

@@ -142,9 +142,8 @@ def messages(bench: Bench) -> list[str]:
 
 
 def delays(bench: Bench) -> list[str]:
-    command = "bruit sim --challenge 3d --latency-replay bench/delays/node-delays-{}.csv --seeds " + bench.seeds(100)
-    rows = [[number, *summarise_seeds(bench.rows(command.format(number)), "3d")] for number in "123"]
-    return [table(["recording", *SEEDS_HEAD], rows), f"`{command.format('N')}`"]
+    command = "bruit sim --challenge 3d --latency-replay bench/delays/node-delays.csv --seeds " + bench.seeds(100)
+    return [table(SEEDS_HEAD, [summarise_seeds(bench.rows(command), "3d")]), f"`{command}`"]
 
 
 def example(bench: Bench) -> list[str]:

@@ -63,7 +63,7 @@ fi
 
 cmake -S "$source" -B "$work/build" -G Ninja --toolchain "$here/macos.cmake" \
   -DCMAKE_BUILD_TYPE=Debug '-DCMAKE_CXX_FLAGS_DEBUG=-O0 -g0 -fno-sanitize=undefined' -DBRUIT_WERROR=ON \
-  -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF "-DMACOS_PREFIX=$prefix"
+  -DBUILD_TESTING=OFF "-DMACOS_PREFIX=$prefix"
 cmake --build "$work/build" --target bruit bruit-agent -- -k 0
 
 # A 64-bit Mach-O file for arm64 starts with these bytes.

@@ -1,11 +1,8 @@
-"""The checker of bench/agent_key_chaos.py finds each kind of violation, and accepts what the guarantees allow."""
+"""The checker of tests/agent/agent_key_chaos.py finds each kind of violation, and accepts what the guarantees allow."""
 import math
-import sys
 import unittest
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).parents[2] / "bench"))
-from agent_key_checker import History, Operation, Partition, check  # noqa: E402
+from agent_key_checker import History, Operation, Partition, check
 
 
 def verdict(script, final, cut=None, step=1):

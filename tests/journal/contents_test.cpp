@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "bench/journal_week.h"
 #include "bruit/journal/database/sqlite.h"
 #include "bruit/journal/journal_file.h"
+#include "journal/journal_week.h"
 #include "journal/test_disk.h"
 #include "journal/test_records.h"
 

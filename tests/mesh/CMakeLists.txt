@@ -5,14 +5,14 @@ target_link_libraries(mesh_test PRIVATE bruit_mesh GTest::gmock GTest::gtest_mai
 target_include_directories(mesh_test PRIVATE "${PROJECT_SOURCE_DIR}/tests")
 gtest_discover_tests(mesh_test TEST_PREFIX "mesh." DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 300)
 
-# The process that bench/mesh_chaos.py and bench/mesh_wan.py drive.
+# The process that tests/mesh/mesh_chaos.py and bench/mesh_wan.py drive.
 add_executable(mesh-member member.cpp)
 target_link_libraries(mesh-member PRIVATE bruit_mesh)
 
 find_package(Python3 COMPONENTS Interpreter)
 if(Python3_FOUND)
   add_test(NAME mesh.processes_lose_nothing_under_faults
-    COMMAND "${Python3_EXECUTABLE}" -B "${PROJECT_SOURCE_DIR}/bench/mesh_chaos.py" $<TARGET_FILE:mesh-member> --seconds 10)
+    COMMAND "${Python3_EXECUTABLE}" -B "${PROJECT_SOURCE_DIR}/tests/mesh/mesh_chaos.py" $<TARGET_FILE:mesh-member> --seconds 10)
   set_tests_properties(mesh.processes_lose_nothing_under_faults PROPERTIES LABELS slow TIMEOUT 600 COST 25)
 endif()
 if(Python3_FOUND AND NOT BRUIT_SANITIZE)

@@ -1,4 +1,4 @@
-// Open clusters in the simulator. More seeds: bench/seeds.sh.
+// Open clusters in the simulator.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -104,7 +104,7 @@ void read_image_health_check(const TextValues& values, const toml::key& key, con
                    "begins with a keyword of Compose. Write only the words of the command, or "
                    "one text for the shell");
     }
-    host.health_check = join_words(image_words_of(values.unresolved(), key, node));
+    host.health_check = join_words(image_words_of(TextValues(nullptr), key, node));
   } else {
     host.health_check = values.command_of(key, node);
     words = {"/bin/sh", "-c", host.health_check};

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs mesh members with journals on loopback, under load, and kills, pauses, adds and retires them.
 
-    bench/mesh_chaos.py build/release/bin/mesh-member --seconds 600
+    tests/mesh/mesh_chaos.py build/release/bin/mesh-member --seconds 600
 
 Each subscriber resumes from the last cursor that it printed. The checker sees only the members' output. It exits with
 status 1 if an acknowledged value is missing, reordered or skipped without a gap, or if a gap is reported although the

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Upgrades three agents one after the other, while all three publish and write keys.
 
-    bench/agent_upgrade.py OLD_AGENT NEW_AGENT [--in-memory] [--avoid-hub HOST...]
+    tests/agent/agent_upgrade.py OLD_AGENT NEW_AGENT [--in-memory] [--avoid-hub HOST...]
 
 Each host runs `bruit-agent subscribe --cursor`, which is upgraded with its agent. The script exits with status 1 unless
 every subscriber prints every acknowledged value, in the order of its publisher, and meets no gap. All agents must also

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes, reads and deletes keys on five agents on loopback, and kills and partitions them. Needs Linux, but not root.
 
-    bench/agent_key_chaos.py build/release/bin/bruit-agent --seconds 600
+    tests/agent/agent_key_chaos.py build/release/bin/bruit-agent --seconds 600
 
 One agent is away for longer than the retention and than --remove-after. A watcher copies the keys of another one into
 files, and is killed at random. The exit status is 1 if agent_key_checker.py finds a violation of the guarantees, or

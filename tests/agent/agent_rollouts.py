@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Replaces agents as a rollout does, with the flags of deploy/kubernetes.yaml. Needs Linux, unshare and iproute2.
 
-    bench/agent_rollouts.py build/release/bin/bruit-agent
+    tests/agent/agent_rollouts.py build/release/bin/bruit-agent
 
 Each pod is a network namespace with a new address, and one name in a private /etc/hosts lists all pods, ready or not.
 After a cold start, three replicas are replaced in turn, each as soon as all are ready. A single replica is stopped as
@@ -28,7 +28,7 @@ from pathlib import Path
 from agent_key_chaos import Agent, require
 from agent_waiting import PATIENCE, wait_for
 
-MANIFEST = (Path(__file__).resolve().parent.parent / "deploy/kubernetes.yaml").read_text()
+MANIFEST = (Path(__file__).resolve().parents[2] / "deploy/kubernetes.yaml").read_text()
 FLAGS = dict(re.findall(r"^ +- (--[a-z-]+)=?(\S*)$", MANIFEST, re.MULTILINE))
 MOUNTS = re.findall(r"mountPath: (\S+)", MANIFEST)
 GRACE_SECONDS = int(re.findall(r"terminationGracePeriodSeconds: (\d+)", MANIFEST)[0])

@@ -1,7 +1,6 @@
 // Five cores with journal files, in virtual time, under restarts and cuts. The run checks that each
 // value is delivered once or lies in a gap, that only long cuts cause gaps, and that sizes level
-// off but for a row per origin. journal_week.cpp runs a week, and a test runs the same schedule
-// with shorter days.
+// off but for a row per origin. A test runs this schedule with short days.
 //
 // With a day of 24 hours, the retention is 30 minutes and the horizon 2 hours. Each second a random
 // member publishes 10 values. Every 10 minutes a random member crashes and restarts. Each day a
@@ -27,7 +26,7 @@
 #include "bruit/core.h"
 #include "bruit/journal/journal_file.h"
 #include "bruit/journal/journal_folder.h"
-#include "unsynced_vfs.h"
+#include "journal/unsynced_vfs.h"
 
 namespace bruit::bench {
 
