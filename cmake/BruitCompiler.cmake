@@ -66,22 +66,17 @@ endif()
 # bruit_library(NAME [INSTALLED HEADER...]): a static library of every .cpp below the calling folder.
 #
 # INSTALLED are the headers that users see, relative to src/bruit; each may include only others of them. Without,
-# the library is not installed. NAME_headers compiles every header alone (NAME_headers_verify_interface_header_sets).
+# the library is not installed. The target all_verify_interface_header_sets compiles each installed header alone.
 function(bruit_library name)
   cmake_parse_arguments(PARSE_ARGV 1 argument "" "" INSTALLED)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
-  file(GLOB_RECURSE headers CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.h")
   set(folder "${PROJECT_SOURCE_DIR}/src")
   list(TRANSFORM argument_INSTALLED PREPEND "${folder}/bruit/")
   add_library(${name} STATIC ${sources})
   target_sources(${name} PUBLIC FILE_SET HEADERS BASE_DIRS "${folder}" FILES ${argument_INSTALLED})
   target_compile_features(${name} PUBLIC cxx_std_20)
   bruit_unite(${name})
-
-  list(APPEND headers ${argument_INSTALLED})
-  list(REMOVE_DUPLICATES headers)
-  add_library(${name}_headers INTERFACE)
-  target_sources(${name}_headers INTERFACE FILE_SET HEADERS BASE_DIRS "${folder}" FILES ${headers})
-  target_link_libraries(${name}_headers INTERFACE ${name})
-  set_target_properties(${name}_headers PROPERTIES VERIFY_INTERFACE_HEADER_SETS ON)
+  if(argument_INSTALLED AND PROJECT_IS_TOP_LEVEL)
+    set_target_properties(${name} PROPERTIES VERIFY_INTERFACE_HEADER_SETS ON)
+  endif()
 endfunction()

@@ -112,13 +112,13 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: scripts/${{ matrix.script }}
 
-  # Podman, Slurm and new namespaces cannot run within the unprivileged container of the job above.
+  # Podman, Slurm and loop devices cannot run within the unprivileged container of the job above.
   privileged:
     name: ${{ matrix.script }}
     strategy:
       fail-fast: false
       matrix:
-        script: [check-containers, check-linux, check-shards]
+        script: [check-containers, check-disks, check-images, check-linux, check-shards]
     runs-on: ubuntu-latest
     container:
       image: debian:12
