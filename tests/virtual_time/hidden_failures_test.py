@@ -8,11 +8,11 @@ from command_test import CommandCase
 from harness import BRUIT, Case, python
 from languages import NODES
 
-# The first request fails in the way that the argument names, as with a pool that has a dead connection.
+# The first requests fail in the ways that the arguments name, as with a pool that has a dead connection.
 POOL = """
 import socket, struct, sys
 server = socket.create_server(("", 80))
-for failure in [sys.argv[1]] + [""] * 9:
+for failure in sys.argv[1:] + [""] * 9:
     with server.accept()[0] as peer:
         peer.recv(999)
         if failure == "reset":
@@ -35,7 +35,7 @@ class SecondAttempts(ApplicationCase):
             "cd $BRUIT_DIR; [ -e order ] || exit 0; rm order; bash -c ': < /dev/tcp/api/80' || "
             "{ echo an order is lost; exit 1; }")
         (self.directory / "pool.py").write_text(POOL)
-        self.write({"api": f"mkdir $BRUIT_DIR/started || sleep 1d; exec {PYTHON} pool.py 200"}, version=2,
+        self.write({"api": f"mkdir $BRUIT_DIR/started || sleep 1d; exec {PYTHON} pool.py 200"},
                    setup_faults=False, load="touch $BRUIT_DIR/order; sleep 1", check="sh check.sh")
 
     def test_a_check_that_clears_its_data_makes_a_test_and_a_search_inconclusive(self):
@@ -52,7 +52,7 @@ class SecondAttempts(ApplicationCase):
         check.write_text(clearing.replace("rm order;", ""))
         finding = self.hunt("--kinds", "kill", "--shrink-tests", 0, status=1).results["finding"]
         check.write_text(clearing)
-        self.assertIn("an order is lost", self.bruit("replay", finding, "--tests", 2, status=2).said)
+        self.assertRegex(self.bruit("replay", finding, "--tests", 2, status=2).said, "(?s)In a control.*order is lost")
 
     def test_a_check_that_only_needs_time_passes(self):
         self.write(load="date +%s > $BRUIT_DIR/then", check="[ $(($(date +%s) - $(cat $BRUIT_DIR/then))) -ge 30 ]")
@@ -67,6 +67,14 @@ class SecondAttempts(ApplicationCase):
                 self.write({"api": f"exec {PYTHON} pool.py {failure}"}, load="true", check=f"{PYTHON} ask.py")
                 self.assertEqual(len(self.run_application(status=status).results["application"]["checks"]), 2)
 
+    def test_an_error_of_a_server_excuses_only_the_attempt_that_has_met_it(self):
+        (self.directory / "pool.py").write_text(POOL)
+        (self.directory / "ask.py").write_text(ASK)
+        for failures, status in ("500 500", 0), ("500 404", 2):
+            with self.subTest(failures):
+                self.write({"api": f"exec {PYTHON} pool.py {failures}"}, load="true", check=f"{PYTHON} ask.py")
+                self.run_application(status=status)
+
 
 class WrongData(Case):
     def liar(self, workload, lie, *flags, status=1):
@@ -76,7 +84,7 @@ class WrongData(Case):
     def test_what_maelstrom_accepts_is_a_violation_unless_its_verdict_is_asked_for(self):
         for workload, lie, kind, flags in (
                 ("broadcast", "invents", "phantom", []),
-                ("g-set", "keeps-refused", "phantom", []),
+                ("broadcast", "keeps-refused", "phantom", []),
                 ("broadcast", "first-final-read-is-empty", "lost-value", ["--concurrency", 2]),
                 ("g-counter", "counts-ahead", "wrong-sum", []),
                 ("lin-kv", "forgets", "empty-read", []),

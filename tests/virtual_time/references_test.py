@@ -72,13 +72,21 @@ class References(InitCase):
         self.put(".env", "FROM_FILE=made-up\n")
         self.convert("api: python3 show.py\n", "Procfile")
         (self.directory / ".env").unlink()
-        self.assertRegex(self.bruit("test", status=254).said, r"line \d+: .*neither .env nor the environment has FROM_F")
+        self.assertRegex(self.bruit("test", status=254).said,
+                         r"line \d+: .*neither .env nor the environment has FROM_FILE")
         self.run_services(variables={"FROM_FILE": "of CI"})
         self.assertEqual(json.loads(self.said_by("api")[0]), hashes("of CI", "", ""))
         self.write(environment={"URL": {"expand": "db://${NO_HOST}"}})
         self.assertIn("neither the environment nor .env has NO_HOST", self.bruit("test", status=254).said)
         self.write(environment={"URL": {"expands": "x"}})
         self.assertIn("not a reference", self.bruit("test", status=254).said)
+
+    def test_an_error_in_an_env_file_does_not_quote_the_value(self):
+        self.put(".env", "TOKEN=a${!made-up}\n")
+        self.write(environment={"TOKEN": {"env-file": ".env"}})
+        said = self.bruit("test", status=254).said
+        self.assertIn(".env: line 1: ", said)
+        self.assertNotIn("made-up", said)
 
     def test_a_path_of_the_container_still_becomes_one_of_the_project(self):
         self.put(".env", "DB=sqlite:////app/data/x\nKEYED=/app/data/x?key=made-up\n")

@@ -448,7 +448,8 @@ class Judge {
   void judge_final_reads() {
     if (!evidence_.checked.workload.set_full) return;
     const History& history = evidence_.history;
-    const std::vector<IncompleteRead> reads = find_incomplete_final_reads(history);
+    std::vector<IncompleteRead> reads = find_incomplete_final_reads(history);
+    std::erase_if(reads, [this](const auto& each) { return is_excused_loss(each.element); });
     if (reads.empty() || verdict_.find(finding_kinds::lost_value) != nullptr) return;
     const auto& [element, acknowledged, read] = reads.front();
     add_lost_value(history.elements.text(element),
@@ -464,6 +465,8 @@ class Judge {
         {fmt::format("Value {} was lost on {}: only the final reads of other nodes returned it.",
                      value, options_.nodes[node]),
          "Maelstrom's checker misses this loss, because another node was read later."});
+    const Sentences& cause = evidence_.stale_cause;
+    finding.text.insert(finding.text.begin(), cause.begin(), cause.end());
     finding.operations = named(cited);
     finding.may_be_slowness = true;
   }
@@ -550,14 +553,15 @@ CheckerResults check_run(const Engine& engine) {
   return checked;
 }
 
-// An empty read has a clearer text than the cycle of operations that it causes.
+// An empty read or an invented value has a clearer text than the cycle that it causes.
 void complete_check(const Engine& engine, std::span<const Finding> conduct, CheckResult& result) {
   const TestOptions& options = engine.options();
   const bool has_more_rules =
-      has_transactions(options.workload) ||
-      (options.workload == Workload::lin_kv &&
-       std::ranges::count(conduct, Conduct::empty_read, &Finding::conduct) == 0);
-  if (!has_more_rules || result.validity == Validity::invalid) return;
+      has_transactions(options.workload) || options.workload == Workload::lin_kv;
+  if (!has_more_rules || result.validity == Validity::invalid ||
+      std::ranges::any_of(conduct, proves_wrong_data, &Finding::conduct)) {
+    return;
+  }
   CheckResult whole = check_history(options.workload, engine.history(), options.consistency_models,
                                     Rigor::complete);
   if (whole.validity == Validity::invalid && !whole.lacks_dependencies) result = std::move(whole);

@@ -33,6 +33,7 @@ std::unique_ptr<EventLog> packet_printer(const TestOptions& options) {
 
 std::vector<std::string> texts_of(const InvariantReport& report) {
   std::vector<std::string> texts;
+  texts.reserve(report.told.size());
   for (const Violation& violation : report.told) {
     texts.push_back(describe(violation));
   }
@@ -167,7 +168,8 @@ TestRun run_simulated_test(const SimulationOptions& simulation, const std::files
   const Simulated simulated{
       .checker = invariants,
       .invariants = invariants.finish(host->statistics(), engine.history().elements, engine.now()),
-      .trace_hash = hash.value()};
+      .trace_hash = hash.value(),
+      .runs_strategy = simulation.runs_strategy};
   EdnMap extra;
   if (!simulation.host) {
     extra.set("strategy", std::string(core::to_string(simulation.strategy.kind)));

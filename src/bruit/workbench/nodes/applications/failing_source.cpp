@@ -26,7 +26,7 @@ void FailingSource::add_line(std::string_view line) {
     text_.clear();
   } else if (text.starts_with("File \"")) {
     awaits_code_ = !is_in_library(text);
-  } else if (is_code || text.starts_with("#   `")) {
+  } else if (is_code || text.starts_with("#   `") || previous_.ends_with("a falsy value:")) {
     take(text);
   } else if (line.starts_with(">   ")) {
     marked_ = text.substr(1);
