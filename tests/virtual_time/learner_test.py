@@ -100,6 +100,8 @@ class Searches(LearnerCase):
 
     def test_an_acknowledgement_clears_later_values(self):
         self.assert_found("3c", "clears-later-values")
+        # Only a client's value during a round trip is lost here, which needs a latency.
+        self.assert_found("3c", "floods-and-clears-later-values")
 
     def test_one_acknowledgement_ends_the_retries_to_all_peers(self):
         self.assert_found("3c", "first-acknowledgement-ends-retries")
@@ -118,8 +120,8 @@ class Searches(LearnerCase):
             self.hunt("3c", *node, tests=60)
 
     def test_the_flag_of_virtual_time_allows_no_test_in_real_time(self):
-        # Only a search that is bounded by time has such tests, and they begin with its 25th.
-        for seconds in 2, 10, 60:
+        # Only a search that is bounded by time has such tests, and the first is its 25th. It counts once it has ended.
+        for seconds in 25, 120:
             results = self.bruit("hunt", "--challenge", "3a", "--virtual-time", "--for", f"{seconds}s", "--jobs", 2,
                                  "--bin", BIN / "simple-broadcast-3a").results
             if results["in_virtual_time"] > 50:

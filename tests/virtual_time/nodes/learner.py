@@ -27,7 +27,7 @@ class Node:
     def join_tree(self, name, names):
         self.name, index = name, names.index(name)
         self.peers = names[4 * index + 1:4 * index + 5] + ([names[(index - 1) // 4]] if index else [])
-        if BUG == "storm" or BUG.startswith("ignores-duplicates"):  # These need a second path.
+        if BUG.startswith(("storm", "ignores-duplicates", "floods-and")):  # These need a second path.
             self.peers = [peer for peer in names if peer != name]
         if BUG == "circle":
             self.peers = [names[(index + 1) % len(names)]]
@@ -50,7 +50,7 @@ class Node:
         if BUG == "ignores-acknowledgements":
             return
         batch = self.in_flight.pop(number, None)
-        if BUG == "clears-later-values":
+        if BUG.endswith("clears-later-values"):
             self.queued[source].clear()
         if BUG == "first-acknowledgement-ends-retries" and batch:
             for other in self.in_flight.values():
