@@ -205,8 +205,8 @@ class ComposeReader : ComposeValues {
     const std::filesystem::path file =
         context / (build["dockerfile"].is_null() ? "Dockerfile" : text_of(build["dockerfile"]));
     try {
-      container.read_dockerfile(read_project_file(draft_.directory / file),
-                                draft_.directory, context, text_of(build["target"]));
+      container.read_dockerfile(read_project_file(draft_.directory / file), draft_.directory,
+                                context, text_of(build["target"]));
       leave_out(name, fmt::format("the build in {}. Install its dependencies on this machine",
                                   excerpt(file.lexically_normal().string())));
     } catch (const std::invalid_argument& error) {

@@ -31,7 +31,8 @@ std::optional<OddCharacter> find_odd_character(std::string_view word) {
     const auto at = static_cast<std::size_t>(next - word.begin());
     const auto code = boost::locale::utf::utf_traits<char>::decode(next, word.end());
     const auto size = static_cast<std::size_t>(next - word.begin()) - at;
-    if (code == U'\r') return {{at, size, "a carriage return, as in a script with Windows line ends"}};
+    if (code == U'\r')
+      return {{at, size, "a carriage return, as in a script with Windows line ends"}};
     if ((code >= U'\u2000' && code <= U'\u206f') || code == U'\u00a0' || code == U'\u2212') {
       return {{at, size, fmt::format("a typographic character (U+{:04X})", code)}};
     }

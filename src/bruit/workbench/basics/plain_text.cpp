@@ -35,7 +35,8 @@ std::string take_csv_cell(std::string_view& line, char delimiter) {
 }  // namespace
 
 void check_utf8(std::string_view bytes) {
-  const std::size_t at = std::min(find_invalid_utf8(bytes).value_or(bytes.size()), bytes.find('\0'));
+  const std::size_t at =
+      std::min(find_invalid_utf8(bytes).value_or(bytes.size()), bytes.find('\0'));
   if (at == bytes.size()) return;
   throw std::invalid_argument(fmt::format("line {} is not UTF-8 text. Save the file as UTF-8",
                                           1 + std::ranges::count(bytes.substr(0, at), '\n')));

@@ -11,7 +11,8 @@ namespace bruit::workbench {
 // Throws std::invalid_argument, which names the line, unless the bytes are UTF-8 without a NUL.
 void check_utf8(std::string_view bytes);
 
-// Checks the bytes of a file likewise. Returns them with LF line ends and without a byte order mark.
+// Checks the bytes of a file likewise. Returns them with LF line ends and without a byte order
+// mark.
 std::string to_plain_text(std::string_view bytes);
 
 // Removes the first line from `text` and returns it without its line feed.
