@@ -33,6 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   options.fan_out = 1 + bytes.byte() % count;
   Time now{std::chrono::seconds(100)};
   options.log_limit = 1000;
+  options.equal_values_are_one = true;  // The set has more code than the default.
   options.message_size_max = 2 + budget % 32;  // so that much comes in parts
   const std::uint8_t limits = bytes.byte();
   options.sweep_interval = std::chrono::seconds(1 + limits % 8);
