@@ -3,6 +3,7 @@ import contextlib
 import fcntl
 import functools
 import os
+import re
 import shutil
 import sqlite3
 import subprocess
@@ -231,6 +232,13 @@ class Defaults(RealCase):
         self.assertEqual(snapshot.read_text(), "mine")
         self.assertEqual([(self.directory / f"store/latest/node-folders/{node}.written/project/log").read_text()
                           for node in ("n0", "n1")], ["n0\n", "n1\n"])
+
+    def test_a_wiped_server_starts_without_its_private_files(self):
+        self.put("faults.txt", "1s kill n0\n1s restart n0\n2s kill n0\n2s wipe n0\n2s restart n0\n")
+        self.run_test(*self.server_flags("echo start >> log; echo starts: $(wc -l < log); sync"),
+                      "--schedule", "faults.txt")
+        log = "".join(path.read_text() for path in (self.directory / "store/latest").rglob("n0*.log"))
+        self.assertEqual(re.findall(r"starts: (\d)", log), ["1", "2", "1"])
 
 
 class Caches(RealCase):

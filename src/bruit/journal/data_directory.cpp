@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "bruit/core/check.h"
-#include "bruit/journal/private_files.h"
+#include "bruit/journal/journal_folder.h"
 #include "bruit/journal/wall_time.h"
 
 namespace bruit::journal {

@@ -132,7 +132,8 @@ class Tracer {
                                   std::chrono::nanoseconds now);
   // Makes the writes of all hosts durable.
   void sync_disks();
-  // Call this when the host's directory was emptied, so that no power cut restores anything.
+  // Call this when the host's directory was emptied, so that no power cut restores anything. The
+  // host also loses the changes to its private files.
   void forget_disk(std::uint32_t host);
   // The condition outlasts restarts. Call note_disk_change() on the host's sandbox afterwards.
   void set_disk(std::uint32_t host, const DiskCondition& condition);

@@ -258,8 +258,10 @@ struct Neighbourhood {
   std::optional<StartFile> warm_starts;
   std::vector<std::string> warm_programs;  // that have had a warm start
   std::map<std::uint32_t, View> views;     // of the hosts with private files
-  std::map<std::uint32_t, Disk> disks;     // by host; they refer to the views
-  bool has_synced = false;                 // A program has synced a file.
+  // A disk refers to its former view until the host starts again.
+  std::vector<decltype(views)::node_type> wiped_views;
+  std::map<std::uint32_t, Disk> disks;  // by host; they refer to the views
+  bool has_synced = false;              // A program has synced a file.
 };
 
 struct Machine {

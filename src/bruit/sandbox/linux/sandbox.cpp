@@ -270,7 +270,11 @@ void Tracer::sync_disks() {
   for (auto& [host, disk] : state_->neighbourhood.disks) disk.sync_all();
 }
 
-void Tracer::forget_disk(std::uint32_t host) { state_->neighbourhood.disks[host].forget(); }
+void Tracer::forget_disk(std::uint32_t host) {
+  Neighbourhood& shared = state_->neighbourhood;
+  shared.disks[host].forget();
+  if (auto view = shared.views.extract(host)) shared.wiped_views.push_back(std::move(view));
+}
 
 void Tracer::set_disk(std::uint32_t host, const DiskCondition& condition) {
   state_->neighbourhood.disks[host].condition = condition;
