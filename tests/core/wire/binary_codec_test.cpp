@@ -50,7 +50,7 @@ std::string print(const T& part) {
     text += std::to_string(part.index());
   } else if constexpr (std::is_same_v<T, AgedEntry>) {
     text = print(part.entry.origin) + print(part.entry.sequence) + print(part.age) +
-           print(part.link) + std::string(part.entry.bytes());
+           print(part.link) + std::string(part.entry.value.bytes());
   } else if constexpr (std::is_same_v<T, NodeId>) {
     text = std::to_string(part.bits());
   } else if constexpr (Described<T>) {
