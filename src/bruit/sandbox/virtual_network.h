@@ -85,7 +85,7 @@ struct Transit {
   std::chrono::nanoseconds latency{};       // from then to its arrival
 };
 
-// A port on the loopback address of all other hosts that leads to a port of `host`.
+// A port on the loopback address of the other hosts that leads to a port of `host`.
 struct PublishedPort {
   std::uint16_t port = 0;
   std::uint32_t host = 0;
@@ -103,6 +103,7 @@ struct NetworkOptions {
   std::function<void(const WirePacket&)> on_packet;
   std::vector<std::vector<std::string>> aliases{};  // by host; it may be shorter than `names`
   std::vector<PublishedPort> ports{};               // A host's own socket on the port comes first.
+  std::vector<std::uint32_t> containers{};  // No published port is on the loopback of these hosts.
   // Sees each name that the name server of a host was asked for and does not know.
   std::function<void(const std::string&)> on_unknown_name{};
   // Sees the data and the FINs between different hosts as they are sent, with the time for which

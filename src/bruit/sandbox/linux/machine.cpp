@@ -11,6 +11,7 @@
 #include "bruit/sandbox/linux/futexes.h"
 #include "bruit/sandbox/linux/host/file_archive.h"
 #include "bruit/sandbox/linux/host/line_buffering.h"
+#include "bruit/sandbox/linux/host/system_files.h"
 #include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/throw_error.h"
 
@@ -50,6 +51,9 @@ const View* view_for(Neighbourhood& shared, const std::optional<Sandbox::Host>& 
   const auto [entry, is_new] = shared.views.try_emplace(host->index, *host);
   if (is_new && entry->second.image() != nullptr) {
     shared.prepared_files.merge(entry->second.copied_files());
+    for (const std::string& volume : entry->second.filled_volumes()) {
+      shared.file_times.forget_files_in(volume);
+    }
   }
   return &entry->second;
 }
@@ -99,6 +103,12 @@ Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
   if (host) {
     if (!host->prepared_files.empty()) {
       neighbourhood.prepared_files.merge(unpack_files(host->prepared_files, host->directory, view));
+    }
+    // As under Docker, a restart discards the lines that an entry point has appended.
+    if (image() != nullptr && network() != nullptr) {
+      for (const std::string& path : view->network_files()) {
+        view->write_file(path, file_of_etc(*this, path).value_or(""));
+      }
     }
     disk().set_root(host->directory, view);
     for (const std::string& path : host->append_only_files) {
@@ -172,7 +182,7 @@ void Machine::date_own_directories() {
   if (!namespaces) return;
   if (view != nullptr) {
     for (const Volume& volume : host->private_files->volumes) {
-      if (!volume.source.empty()) times.adopt(volume.source, wall_time());
+      if (!volume.source.empty()) times.adopt(volume.source, wall_time(), /*has_copies=*/true);
     }
   }
   std::vector<std::string> fresh{Namespaces::temporary_directory, host_mount_directory};

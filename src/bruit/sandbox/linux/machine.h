@@ -6,6 +6,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <deque>
 #include <list>
 #include <map>
 #include <memory>
@@ -333,7 +334,9 @@ struct Machine {
   SpinDetector spin_detector;
   std::vector<Incident> incidents;
   std::map<std::string, std::string> abstract_names;  // of Unix sockets, with the real ones
-  std::optional<int> status;                          // of the first process
+  // The latest files in memory that stand for files of /etc and /proc, with what fstat() shows.
+  std::deque<std::pair<FileId, struct stat>> system_files;
+  std::optional<int> status;  // of the first process
   std::optional<int> server_status;
   pid_t process_one = 0;  // its real id, if the image has one
   // The caller's time. The program's clock is ahead of it by the cost of recent reads.

@@ -2,7 +2,10 @@
 
 #include <fcntl.h>
 #include <sys/ioctl.h>
+#include <sys/msg.h>
 #include <sys/prctl.h>
+#include <sys/sem.h>
+#include <sys/shm.h>
 #include <sys/socket.h>
 
 #include <array>
@@ -75,6 +78,29 @@ template <Naming Name>
 std::optional<Next> on_pretended_owner(Machine& machine, Thread& thread) {
   if (status_of(machine, thread, Name(thread.tracee))) return finish(thread, 0);
   return finish(thread, Name == by_descriptor ? -EBADF : -errno);
+}
+
+// For semctl(), shmctl() and msgctl(), whose buffer follows the command. Apache gives its semaphore
+// to www-data, and the user namespace of an ordinary user has no such id.
+template <typename Status, ipc_perm Status::*Permissions, int Command>
+std::optional<Next> on_pretended_owner_of_object(Machine& machine, Thread& thread) {
+  Tracee& tracee = thread.tracee;
+  const int command = tracee.int_arg(Command);
+  const Word address = tracee.arg(Command + 1);
+  Status status{};
+  if ((command != IPC_SET && command != IPC_STAT) ||
+      !tracee.read(address, &status, sizeof status)) {
+    return std::nullopt;
+  }
+  ipc_perm& permissions = status.*Permissions;
+  permissions.uid = permissions.gid = 0;
+  const long result =
+      tracee.substitute(tracee.call_with(Command + 1, lend(machine, thread, status)));
+  if (command == IPC_SET || result < 0) return finish(thread, result);
+  status = take_back<Status>(machine);
+  thread.process->user.own(permissions.uid, permissions.gid);
+  thread.process->user.own(permissions.cuid, permissions.cgid);
+  return finish(thread, tracee.write(address, &status, sizeof status) ? result : -EFAULT);
 }
 
 // PostgreSQL's peer authentication asks who is at the other end of a Unix socket.
@@ -182,6 +208,9 @@ const ContainerRules& container_rules() {
         {"lchown", on_pretended_owner<by_name<0>>},
         {"fchown", on_pretended_owner<by_descriptor>},
         {"fchownat", on_pretended_owner<by_path_with_flags<4>>},
+        {"semctl", on_pretended_owner_of_object<semid_ds, &semid_ds::sem_perm, 2>},
+        {"shmctl", on_pretended_owner_of_object<shmid_ds, &shmid_ds::shm_perm, 1>},
+        {"msgctl", on_pretended_owner_of_object<msqid_ds, &msqid_ds::msg_perm, 1>},
         {"getsockopt", on_pretended_peer},
         {"prctl", on_container_setting},
         {"setpgid", on_return_to_first_group},

@@ -1,5 +1,6 @@
 // System calls that change the contents of a host's files (host/disk.h), or need space on its disk.
 #include <fcntl.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
@@ -87,18 +88,49 @@ bool halts_before(Machine& machine, Thread& thread, const DiskWrite& write) {
                              static_cast<std::uint64_t>(new_blocks_of(write, write.size)));
 }
 
-// Programs ask these calls for far more bytes than their source has. The files of the kernel state
-// no size.
+// If the tracer cannot open the pipe, this is the size that an ordinary user can give one.
+off_t bytes_in_pipe(const std::string& link) {
+  constexpr off_t usual_size_max = 1 << 20;
+  const Descriptor pipe(::open(link.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  int count = 0;
+  return ::ioctl(pipe.get(), FIONREAD, &count) == 0 ? count : usual_size_max;
+}
+
+// The files of the kernel state no size, so the tracer reads them.
+off_t bytes_in_file_of_kernel(const std::string& link, off_t offset, off_t wanted) {
+  const Descriptor file(::open(link.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  std::array<char, DiskFile::page_size> page{};
+  off_t count = 0;
+  while (count < wanted) {
+    const ssize_t got = ::pread(file.get(), page.data(), page.size(), offset + count);
+    if (got <= 0) break;
+    count += got;
+  }
+  return std::min(count, wanted);
+}
+
+// Programs ask these calls for far more bytes than their source has, so this returns what the call
+// will copy. That is nothing if the kernel refuses the source: splice() to a file needs a pipe, and
+// copy_file_range() a regular file with a size.
 off_t size_of_copy(const Tracee& tracee, int source, Word offset_address, Word size) {
   const auto wanted = static_cast<off_t>(std::min<Word>(size, INT_MAX));
+  const std::string link = tracee.link_of(source);
   struct stat status {};
-  if (::stat(tracee.link_of(source).c_str(), &status) != 0 || !S_ISREG(status.st_mode) ||
-      (status.st_size == 0 && is_of_kernel(tracee.path_of(source)))) {
-    return wanted;
+  if (::stat(link.c_str(), &status) != 0) return 0;
+  if (tracee.number() == SYS_splice) {
+    return S_ISFIFO(status.st_mode) ? std::min(bytes_in_pipe(link), wanted) : 0;
   }
-  const Word offset =
-      offset_address != 0 ? tracee.get<Word>(offset_address) : tracee.offset_of(source);
-  return std::clamp<off_t>(status.st_size - as_file_length(offset), 0, wanted);
+  const bool is_sendfile = tracee.number() == SYS_sendfile;
+  if (!S_ISREG(status.st_mode)) {
+    const bool is_device = S_ISCHR(status.st_mode) || S_ISBLK(status.st_mode);
+    return is_sendfile && is_device && tracee.path_of(source) != "/dev/null" ? wanted : 0;
+  }
+  const off_t offset = as_file_length(offset_address != 0 ? tracee.get<Word>(offset_address)
+                                                          : tracee.offset_of(source));
+  if (is_sendfile && status.st_size == 0 && is_of_kernel(tracee.path_of(source))) {
+    return bytes_in_file_of_kernel(link, offset, wanted);
+  }
+  return std::clamp<off_t>(status.st_size - offset, 0, wanted);
 }
 
 Next refuse_space(Machine& machine, Thread& thread, const DiskWrite& write) {

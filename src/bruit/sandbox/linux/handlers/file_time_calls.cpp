@@ -13,6 +13,7 @@
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/handlers/disk_paths.h"
 #include "bruit/sandbox/linux/handlers/guest_paths.h"
+#include "bruit/sandbox/linux/handlers/system_file_calls.h"
 #include "bruit/sandbox/linux/host/extended_status.h"
 #include "bruit/sandbox/linux/host/line_buffering.h"
 #include "bruit/sandbox/linux/open_files.h"
@@ -44,6 +45,7 @@ template <int Buffer>
 AfterCall on_status(Machine& machine, Thread& thread) {
   return [&machine, &thread, &tracee = thread.tracee](long) {
     auto file = tracee.get<struct stat>(tracee.arg(Buffer));
+    if (file.st_nlink == 0) file = status_of_open_system_file(machine, id_of(file)).value_or(file);
     const FileTimes::Times times = times_of(machine).show(file);
     file.st_atim = {times.access.seconds, times.access.nanoseconds};
     file.st_mtim = {times.modification.seconds, times.modification.nanoseconds};
@@ -58,6 +60,11 @@ AfterCall on_status(Machine& machine, Thread& thread) {
 AfterCall on_extended_status(Machine& machine, Thread& thread) {
   return [&machine, &thread, &tracee = thread.tracee](long) {
     auto shown = tracee.get<ExtendedStatus>(tracee.arg(4));
+    if (shown.links == 0) {
+      const FileId id(makedev(shown.device[0], shown.device[1]), shown.inode);
+      if (const auto own = status_of_open_system_file(machine, id))
+        shown = ExtendedStatus::of(*own);
+    }
     struct stat file {};
     file.st_dev = makedev(shown.device[0], shown.device[1]);
     file.st_ino = shown.inode;

@@ -1,20 +1,18 @@
 // System calls by which a host of the virtual network would see or reach the real machine.
 #include <dirent.h>
 #include <fcntl.h>
-#include <sys/mman.h>
 #include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/utsname.h>
 
 #include <algorithm>
 #include <cctype>
-#include <fstream>
 
 #include "bruit/sandbox/linux/calls.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/handlers/guest_paths.h"
+#include "bruit/sandbox/linux/handlers/system_file_calls.h"
 #include "bruit/sandbox/linux/host/process_files.h"
-#include "bruit/sandbox/linux/host/system_files.h"
 
 namespace bruit::sandbox {
 namespace {
@@ -38,24 +36,6 @@ std::optional<Next> on_file_system_status(Machine&, Thread& thread) {
     tracee.put(tracee.arg(1), system);
   }
   return finish(thread, result);
-}
-
-// The program gets a file in memory, which the tracer fills.
-std::optional<Next> on_open_system_file(Machine& machine, Thread& thread) {
-  Tracee& tracee = thread.tracee;
-  const OpenCall open(tracee);
-  const int flags = open.flags;
-  if ((flags & (O_ACCMODE | O_DIRECTORY)) != O_RDONLY) return std::nullopt;
-  const GuestPath given = open.path(tracee);
-  const auto contents =
-      system_file(machine, thread, absolute_path(tracee, given.directory, given.text));
-  if (!contents) return std::nullopt;
-  const long descriptor = tracee.substitute(
-      SYS_memfd_create, {lend(machine, thread, '\0'), (flags & O_CLOEXEC) != 0 ? MFD_CLOEXEC : 0});
-  if (descriptor >= 0) {
-    std::ofstream(tracee.link_of(static_cast<int>(descriptor))) << *contents;
-  }
-  return finish(thread, descriptor);
 }
 
 struct ProcEntry {
@@ -138,9 +118,9 @@ std::vector<HostRule> isolation_rules() {
   return {{SYS_uname, on_uname},
           {SYS_statfs, on_file_system_status},
           {SYS_fstatfs, on_file_system_status},
-          {SYS_open, on_open_system_file},
-          {SYS_openat, on_open_system_file},
-          {openat2_number, on_open_system_file},
+          {SYS_open, open_system_file},
+          {SYS_openat, open_system_file},
+          {openat2_number, open_system_file},
           {SYS_getdents64, on_listing_of_processes},
           {SYS_getxattr, on_attributes},
           {SYS_lgetxattr, on_attributes},

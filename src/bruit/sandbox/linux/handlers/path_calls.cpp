@@ -14,6 +14,7 @@
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/handlers/guest_paths.h"
 #include "bruit/sandbox/linux/handlers/named_pipes.h"
+#include "bruit/sandbox/linux/handlers/system_file_calls.h"
 #include "bruit/sandbox/linux/handlers/transfer.h"
 #include "bruit/sandbox/linux/host/caches.h"
 #include "bruit/sandbox/linux/network/socket_table.h"
@@ -43,6 +44,13 @@ template <int Index>
 Next on_path(Machine& machine, Thread& thread) {
   const Tracee& tracee = thread.tracee;
   return run_with_real_path(machine, thread, Index, tracee.read_path(tracee.arg(Index)));
+}
+
+template <int Index>
+Next on_status_of_path(Machine& machine, Thread& thread) {
+  const GuestPath path = path_in(thread.tracee, Index, Index == 1);
+  if (const std::optional<Next> next = examine_system_file(machine, thread, path)) return *next;
+  return run_with_real_path(machine, thread, Index, path.text);
 }
 
 // Replaces the target of a link in /proc/PID/fd that leads to a virtual socket, and returns its
@@ -198,15 +206,24 @@ void use_real_path(Machine& machine, const Thread& thread, int index) {
 }
 
 std::vector<CallRule> path_rules() {
-  return {{SYS_open, on_open<0>},          {SYS_openat, on_open<1>},
-          {openat2_number, on_open<1>},    {SYS_stat, on_path<0>},
-          {SYS_lstat, on_path<0>},         {SYS_newfstatat, on_path<1>},
-          {SYS_statx, on_path<1>},         {SYS_statfs, on_path<0>},
-          {SYS_access, on_path<0>},        {SYS_faccessat, on_path<1>},
-          {faccessat2_number, on_path<1>}, {SYS_chdir, on_path<0>},
-          {SYS_readlink, on_readlink<0>},  {SYS_readlinkat, on_readlink<1>},
-          {SYS_creat, on_create<0>},       {SYS_mkdir, on_create<0>},
-          {SYS_mkdirat, on_create<1>},     {SYS_getdents, on_listing},
+  return {{SYS_open, on_open<0>},
+          {SYS_openat, on_open<1>},
+          {openat2_number, on_open<1>},
+          {SYS_stat, on_status_of_path<0>},
+          {SYS_lstat, on_status_of_path<0>},
+          {SYS_newfstatat, on_status_of_path<1>},
+          {SYS_statx, on_status_of_path<1>},
+          {SYS_statfs, on_path<0>},
+          {SYS_access, on_path<0>},
+          {SYS_faccessat, on_path<1>},
+          {faccessat2_number, on_path<1>},
+          {SYS_chdir, on_path<0>},
+          {SYS_readlink, on_readlink<0>},
+          {SYS_readlinkat, on_readlink<1>},
+          {SYS_creat, on_create<0>},
+          {SYS_mkdir, on_create<0>},
+          {SYS_mkdirat, on_create<1>},
+          {SYS_getdents, on_listing},
           {SYS_getdents64, on_listing}};
 }
 

@@ -86,9 +86,7 @@ class Archive {
       const std::string path = take_text(entry.path_size);
       const DiskPlace place = place_of(path);
       if (entry.mode == 0) {
-        if (std::error_code ignored; !place.path.empty()) {
-          std::filesystem::remove_all(place.path, ignored);
-        }
+        if (!place.path.empty()) remove(path, place);
       } else if (!create(place.path, entry)) {
         throw_error("cannot create the prepared file " + path);
       } else if (S_ISDIR(entry.mode)) {
@@ -107,6 +105,18 @@ class Archive {
   DiskPlace place_of(const std::string& path) const {
     if (path.starts_with('.')) return {.path = directory_ + path.substr(1)};
     return view_ == nullptr ? DiskPlace() : view_->place_of(path);
+  }
+
+  // The tracer is outside the view's namespace, so the removal of a mount point would succeed, and
+  // would detach the mount.
+  void remove(const std::string& path, const DiskPlace& place) const {
+    const bool stays = view_ != nullptr && view_->is_mount_point(path);
+    if (stays) ::chmod(place.path.c_str(), S_IRWXU);  // The next entry has its mode.
+    for (const std::filesystem::path& each :
+         stays ? entries_of(place.path) : std::vector<std::filesystem::path>{place.path}) {
+      std::error_code ignored;
+      std::filesystem::remove_all(each, ignored);
+    }
   }
 
   void put(const void* bytes, std::size_t size) {
@@ -147,7 +157,8 @@ class Archive {
       return ::symlink(take_text(static_cast<std::size_t>(entry.size)).c_str(), path.c_str()) == 0;
     }
     if (!S_ISREG(entry.mode)) return ::mkfifo(path.c_str(), S_IRWXU) == 0;
-    const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRWXU));
+    const Descriptor file(
+        ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, S_IRWXU));
     if (!file.is_open()) return false;
     for (Extent extent; take(&extent, sizeof extent), extent.size != 0;) {
       ::lseek(file.get(), extent.offset, SEEK_SET);

@@ -45,12 +45,16 @@ void FileTimes::begin(Now boot) {
 }
 
 // A directory that was wiped may have the inode of any file that it had.
-void FileTimes::adopt(const std::string& directory, Now now) {
+void FileTimes::adopt(const std::string& directory, Now now, bool has_copies) {
   namespace fs = std::filesystem;
   const auto date = [&](const fs::path& path, bool is_new) {
     struct stat file {};
     if (::lstat(path.c_str(), &file) != 0) return;
-    if (is_new || !files_.contains(id_of(file))) note_creation(file, now);
+    if (!is_new && files_.contains(id_of(file))) return;
+    note_creation(file, now);
+    if (has_copies && (S_ISREG(file.st_mode) || S_ISLNK(file.st_mode))) {
+      files_[id_of(file)].times.modification = {file.st_mtim.tv_sec, file.st_mtim.tv_nsec};
+    }
   };
   std::error_code error;
   fs::recursive_directory_iterator entry(directory, fs::directory_options::skip_permission_denied,
@@ -58,6 +62,13 @@ void FileTimes::adopt(const std::string& directory, Now now) {
   date(directory, entry == fs::recursive_directory_iterator());
   for (; !error && entry != fs::recursive_directory_iterator(); entry.increment(error)) {
     date(entry->path(), false);
+  }
+}
+
+void FileTimes::forget_files_in(const std::string& directory) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(directory)) {
+    struct stat file {};
+    if (::lstat(entry.path().c_str(), &file) == 0) files_.erase(id_of(file));
   }
 }
 

@@ -41,7 +41,11 @@ class FileTimes {
   // Call this before the rest. The first `boot` is the time of the files that have no other.
   void begin(Now boot);
   // Dates whatever has no times in a program's own directory, and the directory if it is empty.
-  void adopt(const std::string& directory, Now now);
+  // With `has_copies`, such files were copied there, and keep their times of modification.
+  void adopt(const std::string& directory, Now now, bool has_copies = false);
+  // Call this for a directory that the tracer has filled. Its files may have the inodes of removed
+  // ones, which depends on the machine.
+  void forget_files_in(const std::string& directory);
 
   // `file` has the kernel's values.
   Times show(const struct stat& file);

@@ -115,8 +115,7 @@ std::optional<std::string> proc_file(Machine& machine, const Thread& thread,
 
 }  // namespace
 
-std::optional<std::string> system_file(Machine& machine, const Thread& thread,
-                                       const std::string& path) {
+std::optional<std::string> file_of_etc(const Machine& machine, const std::string& path) {
   const Network& network = *machine.network();
   if (path == "/etc/hosts") return hosts_file(network);
   if (path == "/etc/host.conf") return "multi on\n";  // An alias may name several hosts.
@@ -124,11 +123,15 @@ std::optional<std::string> system_file(Machine& machine, const Thread& thread,
   if (path == "/etc/resolv.conf") {
     return "nameserver " + ip_text(name_server_address.ip) + "\noptions ndots:0\n";
   }
-  if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") {
-    return network.names()[machine.host->index] + "\n";
-  }
+  if (path == "/etc/hostname") return network.names()[machine.host->index] + "\n";
   if (path == "/etc/mtab") return mount_file("mounts");
-  if (!path.starts_with("/proc/") || path.ends_with('/')) return std::nullopt;
+  return std::nullopt;
+}
+
+std::optional<std::string> system_file(Machine& machine, const Thread& thread,
+                                       const std::string& path) {
+  if (path == "/proc/sys/kernel/hostname") return file_of_etc(machine, "/etc/hostname");
+  if (!path.starts_with("/proc/") || path.ends_with('/')) return file_of_etc(machine, path);
   return proc_file(machine, thread, path);
 }
 

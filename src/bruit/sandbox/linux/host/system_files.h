@@ -3,12 +3,21 @@
 // send to each other.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "bruit/sandbox/linux/machine.h"
 
 namespace bruit::sandbox {
+
+inline constexpr std::array<std::string_view, 6> files_of_etc{
+    "/etc/hosts",       "/etc/host.conf", "/etc/nsswitch.conf",
+    "/etc/resolv.conf", "/etc/hostname",  "/etc/mtab"};
+
+// The contents of one of those. For any other path, it returns nothing.
+std::optional<std::string> file_of_etc(const Machine& machine, const std::string& path);
 
 // The contents of the file at this absolute path; nothing if the real file is to be used.
 std::optional<std::string> system_file(Machine& machine, const Thread& thread,

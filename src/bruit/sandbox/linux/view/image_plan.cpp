@@ -7,11 +7,14 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "bruit/sandbox/linux/platform.h"
+#include "bruit/sandbox/linux/throw_error.h"
 #include "bruit/sandbox/linux/view/plan_builder.h"
+#include "bruit/sandbox/linux/view/tree_copy.h"
 #include "bruit/sandbox/linux/view/view_names.h"
 
 namespace bruit::sandbox {
@@ -32,11 +35,17 @@ struct stat status_below(const std::string& top, const std::string& path) {
   return status;
 }
 
-// Docker fills a volume from the first container that finds it empty.
-void fill_volume(const std::string& volume, const std::string& root, const std::string& path) {
-  namespace fs = std::filesystem;
-  if (!S_ISDIR(status_below(root, path).st_mode) || !fs::is_empty(volume)) return;
-  fs::copy(root + path, volume, fs::copy_options::recursive | fs::copy_options::copy_symlinks);
+// Docker fills a volume from the first container that finds it empty. Returns whether it did.
+bool fill_volume(const std::string& volume, const std::string& root, const std::string& path) {
+  const mode_t mode = status_below(root, path).st_mode;
+  if (!S_ISDIR(mode) || !std::filesystem::is_empty(volume)) return false;
+  const Descriptor from(::open((root + path).c_str(), O_PATH | O_CLOEXEC));
+  const Descriptor to(::open(volume.c_str(), O_PATH | O_CLOEXEC));
+  if (!TreeCopy(list_tree(root + path).value()).run(from.get(), to.get()) ||
+      ::chmod(volume.c_str(), mode) != 0) {
+    throw_error("cannot copy the image's files to the volume at " + path);
+  }
+  return true;
 }
 
 class ImagePlanner : PlanBuilder {
@@ -53,6 +62,7 @@ class ImagePlanner : PlanBuilder {
     create_root();
     fill_upper_layers();
     for (const Tree& tree : trees_) mount_tree(tree);
+    for (const std::string& path : plan_.network_files) bind_to_itself(path);
     mount_kernel_files();
     if (directory) bind(directory, host_.mount_point);
     if (output) bind(output, host_output_directory);
@@ -67,7 +77,8 @@ class ImagePlanner : PlanBuilder {
     HeldDirectory held{};
     std::string file{};  // If it is a single file, this is its name in `held`.
     bool is_read_only = false;
-    bool is_copied = false;  // Such a file needs no mount.
+    bool is_copied = false;  // Such a file lies in the upper layer of the tree above it.
+    bool is_own_volume = false;
   };
 
   // The last tree that has the path, and is not mounted at the path itself.
@@ -77,15 +88,22 @@ class ImagePlanner : PlanBuilder {
     });
   }
 
-  // A directory of the image needs a mount only if another hides it, as /app hides
-  // /app/node_modules. A file cannot be a lower layer, so it is copied.
+  bool has_mount_in(const std::string& path) const {
+    return std::ranges::any_of(image_.mounts,
+                               [&](const auto& mount) { return lies_in(mount.target, path); });
+  }
+
+  // Each volume is a mount, as under Docker. Otherwise a rename from /tmp into it would be atomic,
+  // where a real `mv` copies the file. A file cannot be a lower layer, so it is copied.
   void add_tree(const Image::Mount& mount) {
     using Kind = Image::Mount::Kind;
     const Tree& above = tree_above(mount.target);
     Tree tree{.top = mount.target, .lower = mount.source, .is_read_only = mount.is_read_only};
-    if (mount.kind == Kind::shared_volume) fill_volume(mount.source, image_.root, mount.target);
+    if (mount.kind == Kind::shared_volume && fill_volume(mount.source, image_.root, mount.target)) {
+      plan_.filled_volumes.push_back(mount.source);
+    }
     if (mount.kind == Kind::own) {
-      if (above.top.empty() && !mount.is_read_only) return;
+      tree.is_own_volume = true;
       const bool exists = S_ISDIR(status_below(image_.root, mount.target).st_mode);
       tree.lower = exists ? image_.root + mount.target : "";
     }
@@ -151,6 +169,7 @@ class ImagePlanner : PlanBuilder {
       if (tree.upper.empty()) continue;
       const mode_t mode = status_below(tree.lower, "").st_mode;
       make(tree.upper, mode != 0 ? mode | S_IRWXU : usual_directory_mode);
+      if (tree.is_own_volume && tree.held) copy_into_upper_layer(tree);
     }
     for (const char* const path : {"/proc", "/sys", "/dev", host_mount_directory}) {
       make_in_tree(path);
@@ -159,27 +178,55 @@ class ImagePlanner : PlanBuilder {
     for (const Tree& tree : trees_) {
       if (!tree.top.empty() && !tree_above(tree.top).upper.empty()) make_mount_point(tree);
     }
-    for (const Image::Mount& mount : image_.mounts) {
-      if (mount.kind == Image::Mount::Kind::own) make_if_private(mount.target);
+    if (image_.directory != "/" && !tree_above(image_.directory).upper.empty()) {
+      make_in_tree(image_.directory);
     }
-    make_if_private(image_.directory);
-    // The sandbox answers a read of these, and some programs first check that they exist.
+    // Each start of the host fills these.
     if (std::filesystem::is_symlink(image_.root + "/etc")) return;
-    for (const char* const path : {"/etc/hosts", "/etc/hostname", "/etc/resolv.conf"}) {
-      if (tree_above(path).upper.empty()) continue;
+    for (const char* const path : network_files) {
+      if (tree_above(path).upper.empty() || has_mount_in(path)) continue;
       plan_.copies.emplace_back(path);
+      plan_.network_files.emplace_back(path);
       make_empty_file(path);
     }
   }
 
-  void make_if_private(const std::string& path) {
-    if (path != "/" && !tree_above(path).upper.empty()) make_in_tree(path);
+  // A volume of Docker has copies of the image's files, which a program can rename and link. An
+  // overlay refuses that to an ordinary user, unless the upper layer hides the originals. Every
+  // test pays for the copy, so a large volume such as node_modules stays in the lower layer.
+  //
+  // A directory with a mount in it stays there too, for the reason that make_room_for() gives.
+  void copy_into_upper_layer(const Tree& tree) {
+    constexpr TreeLimits limits{.entries_max = 2000, .bytes_max = std::uint64_t{64} << 20U};
+    std::optional<std::vector<TreeEntry>> entries = list_tree(tree.lower, limits);
+    if (!entries) return;
+    std::erase_if(*entries, [&](const TreeEntry& each) {
+      const std::string top = tree.top + "/" + each.path.substr(0, each.path.find('/'));
+      return has_mount_in(top) || std::ranges::count(network_files, top) > 0;
+    });
+    const TreeCopy copy(*std::move(entries));
+    add("cannot fill the volume at " + tree.top, [copy, from = tree.held, upper = tree.upper] {
+      const Descriptor to(::open(upper.c_str(), O_PATH));
+      return copy.run(*from, to.get());
+    });
+    for (const TreeEntry& each : copy.entries()) {
+      if (S_ISREG(each.status.st_mode)) plan_.copies.push_back(tree.top + "/" + each.path);
+      if (!S_ISDIR(each.status.st_mode) || each.path.find('/') != std::string::npos) continue;
+      add("cannot fill the volume at " + tree.top,
+          [own = tree.upper + "/" + each.path] { return make_opaque(own.c_str()); });
+    }
   }
 
-  // Docker's overlays cannot rename a directory of an image either.
+  // Outside a volume, Docker's overlays cannot rename a directory of an image either.
+  bool lets_root_rename(const Tree& tree) const {
+    return tree.is_own_volume && std::ranges::none_of(image_.mounts, [&](const auto& mount) {
+             return mount.target != tree.top && lies_in(mount.target, tree.top);
+           });
+  }
+
   void mount_tree(const Tree& tree) {
     if (!tree.top.empty() && tree_above(tree.top).upper.empty()) make_mount_point(tree);
-    if (tree.is_copied) return;
+    if (tree.is_copied) return bind_to_itself(tree.top);
     const auto enter = [held = tree.held] {
       return (held ? ::fchdir(*held) : ::chdir(empty_directory)) == 0;
     };
@@ -194,7 +241,7 @@ class ImagePlanner : PlanBuilder {
     } else {
       add("cannot lay an overlay over " + tree.lower + ", which must have no mount below it",
           [enter, overlay = OverlayMount(".", tree.upper, tree.upper + "-work", to,
-                                         /*lets_root_rename=*/false)] {
+                                         lets_root_rename(tree))] {
             return enter() && overlay.mount();
           });
       if (!tree.top.empty()) plan_.trees.push_back(tree.top);
@@ -234,6 +281,7 @@ class ImagePlanner : PlanBuilder {
   }
 
   static constexpr const char* empty_directory = "/run/empty";
+  static constexpr std::array network_files{"/etc/hosts", "/etc/hostname", "/etc/resolv.conf"};
 
   const Sandbox::Host& host_;
   const Image& image_;

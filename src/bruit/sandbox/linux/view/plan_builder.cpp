@@ -4,6 +4,7 @@
 #include <sys/mount.h>
 #include <sys/sendfile.h>
 #include <sys/syscall.h>
+#include <sys/xattr.h>
 
 #include <array>
 #include <utility>
@@ -32,6 +33,12 @@ bool bind_read_only(const char* from, const char* to) {
   return ::mount(from, to, nullptr, MS_BIND | MS_REC, nullptr) == 0 &&
          ::syscall(mount_setattr_number, AT_FDCWD, to, recursively, read_only.data(),
                    sizeof read_only) == 0;
+}
+
+bool make_opaque(const char* directory) {
+  const char* const opaque =
+      has_user_namespace("/proc/self/uid_map") ? "user.overlay.opaque" : "trusted.overlay.opaque";
+  return ::setxattr(directory, opaque, "y", 1, 0) == 0;
 }
 
 OverlayMount::OverlayMount(const std::string& lower, const std::string& upper,
@@ -70,6 +77,12 @@ void PlanBuilder::bind(const HeldDirectory& descriptor, const std::string& path)
   add("cannot mount " + path, [descriptor, to = new_root + path] {
     return ::fchdir(*descriptor) == 0 && make_directory(to.c_str(), usual_directory_mode) &&
            ::mount(".", to.c_str(), nullptr, MS_BIND | MS_REC, nullptr) == 0;
+  });
+}
+
+void PlanBuilder::bind_to_itself(const std::string& path) {
+  add("cannot mount " + path, [own = new_root + path] {
+    return ::mount(own.c_str(), own.c_str(), nullptr, MS_BIND | MS_REC, nullptr) == 0;
   });
 }
 

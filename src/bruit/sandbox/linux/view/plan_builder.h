@@ -17,8 +17,10 @@ inline constexpr const char* new_root = "/run/root";
 inline constexpr const char* whiteout_file = "/run/whiteout";
 inline constexpr mode_t usual_directory_mode = 0755;
 
-// Safe between fork() and exec(), as is OverlayMount::mount().
+// These two are safe between fork() and exec(), as is OverlayMount::mount().
 bool bind_read_only(const char* from, const char* to);
+// An opaque directory of the upper layer hides the lower one.
+bool make_opaque(const char* directory);
 
 struct OverlayMount {
   // A user namespace never allows a directory of the lower layer to be renamed.
@@ -40,6 +42,9 @@ class PlanBuilder {
   HeldDirectory hold(const std::string& path);
   // `path` is that in the new root.
   void bind(const HeldDirectory& descriptor, const std::string& path);
+  // Makes the path in the new root a mount point. No rename or link then crosses its border, and
+  // the path itself can be neither replaced nor removed.
+  void bind_to_itself(const std::string& path);
   // `from` is relative to `directory` unless that is null. `real` is the status of that file.
   void copy_file(const HeldDirectory& directory, const std::string& from, const std::string& to,
                  const struct stat& real);

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <filesystem>
 
 #include "bruit/sandbox/linux/filter/call_names.h"
@@ -59,6 +60,8 @@ View::View(const Sandbox::Host& host)
   if (image_) {
     project_ = image_->directory;
     layers_ = plan.layers;
+    network_files_ = plan.network_files;
+    filled_volumes_ = plan.filled_volumes;
     caches_ = current_caches();
     real_trees_ = {host_mount_directory, host_output_directory};
   } else {
@@ -123,6 +126,20 @@ const Image::Mount* View::mount_of(const std::string& path) const {
   return last;
 }
 
+bool View::is_mount_point(const std::string& path) const {
+  const Image::Mount* const mount = mount_of(path);
+  return (mount != nullptr && mount->target == path) || std::ranges::count(volumes_, path) > 0 ||
+         std::ranges::count(network_files_, path) > 0;
+}
+
+bool View::is_on_one_mount(const std::string& first, const std::string& second) const {
+  const auto separates = [&](const std::string& top) {
+    return lies_in(first, top) != lies_in(second, top);
+  };
+  return mount_of(first) == mount_of(second) && std::ranges::none_of(volumes_, separates) &&
+         std::ranges::none_of(network_files_, separates);
+}
+
 std::string View::path_on_machine(const std::string& path) const {
   using Kind = Image::Mount::Kind;
   if (!image_) return path;
@@ -152,6 +169,30 @@ bool View::covers(const std::string& path) const {
   }
   return path.starts_with('/') && !path.starts_with("/memfd:") && !path.starts_with("/SYSV") &&
          std::ranges::none_of(real_trees_, [&](const auto& tree) { return lies_in(path, tree); });
+}
+
+bool View::is_on_disk(const std::string& path) const {
+  return covers(path) && !caches_.contain(path) && std::ranges::count(network_files_, path) == 0;
+}
+
+bool View::has_own_file(const std::string& path) const {
+  return is_mount_point(path) || (covers(path) && S_ISREG(status_at(upper_path(path)).st_mode));
+}
+
+// The tracer is outside the view's namespace, so its unlink() would detach a mount.
+void View::write_file(const std::string& path, std::string_view text) const {
+  constexpr mode_t for_all = 0644;
+  constexpr std::array<timespec, 2> epoch{};
+  assert(covers(path));
+  const DiskPlace place = place_of(path);
+  is_mount_point(path) ? ::chmod(place.path.c_str(), for_all) : ::unlink(place.path.c_str());
+  const Descriptor file(
+      ::open(place.path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, for_all));
+  if (!file.is_open()) return;
+  if (::write(file.get(), text.data(), text.size()) != std::ssize(text) ||
+      ::fchmod(file.get(), for_all) != 0 || ::futimens(file.get(), epoch.data()) != 0) {
+    throw_error("cannot write " + path);
+  }
 }
 
 DiskPlace View::place_of(const std::string& name) const {
@@ -215,6 +256,11 @@ std::vector<WrittenFile> View::written_files() const {
   std::vector<WrittenFile> files;
   add_written_files("", files);
   for (const ViewPlan::Layer& layer : layers_) add_written_files(layer.top, files);
+  // The removal of a copy within an opaque directory leaves no whiteout.
+  for (const auto& [path, modification] : copies_) {
+    if (!image_ || !covers(path) || status_at(upper_path(path)).st_ino != 0) continue;
+    files.push_back({.name = names_.name_of(path), .source = {}, .is_new = false});
+  }
   std::ranges::sort(files, {}, &WrittenFile::name);
   return files;
 }
@@ -233,7 +279,10 @@ void View::add_changes(const std::string& directory, std::vector<Change>& change
 std::vector<View::Change> View::changes() const {
   std::vector<Change> changes;
   add_changes("", changes);
-  for (const ViewPlan::Layer& layer : layers_) add_changes(layer.top, changes);
+  for (const ViewPlan::Layer& layer : layers_) {
+    changes.push_back({layer.top});  // It may have a new mode, as `initdb` gives it.
+    add_changes(layer.top, changes);
+  }
   return changes;
 }
 

@@ -14,6 +14,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "bruit/sandbox/linux/host/caches.h"
@@ -46,6 +47,14 @@ class View {
   const Image* image() const { return image_ ? &*image_ : nullptr; }
   // The last mount of the image that has the path, or null.
   const Image::Mount* mount_of(const std::string& path) const;
+  // Whether the path is that of a volume, or in an image that of any mount.
+  bool is_mount_point(const std::string& path) const;
+  // Whether a real machine or a container would allow a rename between the two paths.
+  bool is_on_one_mount(const std::string& first, const std::string& second) const;
+  // As in ViewPlan. Each start writes them anew, so the disk ignores them.
+  const std::vector<std::string>& network_files() const { return network_files_; }
+  // The directories of the shared volumes that have got the files of this image.
+  const std::vector<std::string>& filled_volumes() const { return filled_volumes_; }
   // The real file with which the path begins a test. It is empty for a file of an image or a
   // volume.
   std::string path_on_machine(const std::string& path) const;
@@ -58,7 +67,12 @@ class View {
   bool covers(const std::string& path) const;
   // No program syncs a cache, and Python does not start with a torn one. Whether a cache is warm
   // must not change the calls that a search counts either. So the disk ignores caches.
-  bool is_on_disk(const std::string& path) const { return covers(path) && !caches_.contain(path); }
+  bool is_on_disk(const std::string& path) const;
+  // Whether the host has written a regular file at this path, or has one mounted there.
+  bool has_own_file(const std::string& path) const;
+  // Replaces a file that the view covers by one that is dated at the epoch. The disk must not know
+  // the file. It does nothing where the user cannot write.
+  void write_file(const std::string& path, std::string_view text) const;
   // No link leads the result out of the view, as long as the caller follows none at its end.
   DiskPlace place_of(const std::string& name) const;
   // Whether the file still has the identity that it had before the test.
@@ -110,6 +124,8 @@ class View {
 
   std::string project_;  // or the working directory of the image
   std::vector<std::string> volumes_;
+  std::vector<std::string> network_files_;
+  std::vector<std::string> filled_volumes_;
   FileTime created_{};                 // on the clock that dates files
   std::uint64_t first_free_inodes_{};  // of the upper layers
   std::optional<Image> image_;

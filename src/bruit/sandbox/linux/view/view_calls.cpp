@@ -11,6 +11,7 @@
 #include "bruit/sandbox/linux/calls.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/handlers/guest_paths.h"
+#include "bruit/sandbox/linux/handlers/system_file_calls.h"
 
 namespace bruit::sandbox {
 namespace {
@@ -62,9 +63,9 @@ std::optional<Next> on_open_by_handle(Machine& machine, Thread& thread) {
   return machine.view == nullptr ? std::nullopt : std::optional(finish(thread, -EPERM));
 }
 
-// Whether the machine, or a container, would have both private paths on one mount.
+// Whether the machine, or a container, would have both paths on one mount, and both are private.
 bool is_on_one_mount(const View& view, const std::string& first, const std::string& second) {
-  return view.covers(second) && view.mount_of(first) == view.mount_of(second);
+  return view.covers(second) && view.is_on_one_mount(first, second);
 }
 
 // The beginning of a record of getdents() and getdents64().
@@ -92,7 +93,11 @@ bool take_own_records(const View& view, const Tracee& tracee, std::string_view r
 }  // namespace
 
 std::vector<HostRule> view_rules() {
-  return {{SYS_link, on_link_in_view},
+  return {{SYS_open, before_change_of_system_file},
+          {SYS_creat, before_change_of_system_file},
+          {SYS_openat, before_change_of_system_file},
+          {openat2_number, before_change_of_system_file},
+          {SYS_link, on_link_in_view},
           {SYS_linkat, on_link_in_view},
           {SYS_open_by_handle_at, on_open_by_handle}};
 }

@@ -4,7 +4,6 @@
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
-#include <sys/xattr.h>
 
 #include <algorithm>
 #include <array>
@@ -61,6 +60,9 @@ class ViewPlanner : PlanBuilder {
     for (const std::string path : {"/proc", "/sys", "/dev"}) bind(hold(path), path);
     for (const std::string& path : files_.shared) bind(hold(path), path);
     for (const auto& [source, path] : shared_volumes) bind(source, path);
+    for (const auto& [path, source] : files_.volumes) {
+      if (source.empty()) bind_to_itself(path);
+    }
     make(std::string(upper_tree) + "/run", usual_directory_mode);
     make(std::string(upper_tree) + host_mount_directory, usual_directory_mode);
     if (directory) bind(directory, host_.mount_point);
@@ -104,7 +106,6 @@ class ViewPlanner : PlanBuilder {
     make(upper_tree + path.string(), real.st_mode | S_IRWXU);
   }
 
-  // An opaque directory of the upper layer hides the lower one.
   void make_empty(const std::filesystem::path& path) {
     std::filesystem::path parent = "/";
     for (const std::filesystem::path& name : path.parent_path().relative_path()) {
@@ -114,11 +115,7 @@ class ViewPlanner : PlanBuilder {
            real.st_uid, real.st_gid);
     }
     add("cannot create the volume at " + path.string(), [own = upper_tree + path.string()] {
-      const char* const opaque = has_user_namespace("/proc/self/uid_map")
-                                     ? "user.overlay.opaque"
-                                     : "trusted.overlay.opaque";
-      return make_directory(own.c_str(), usual_directory_mode) &&
-             ::setxattr(own.c_str(), opaque, "y", 1, 0) == 0;
+      return make_directory(own.c_str(), usual_directory_mode) && make_opaque(own.c_str());
     });
   }
 

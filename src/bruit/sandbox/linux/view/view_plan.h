@@ -19,7 +19,12 @@ struct ViewPlan {
   std::vector<NamespaceStep> steps;
   // The mount points. Each has an overlay, unless Linux refuses that and it is read-only instead.
   std::vector<std::string> trees;
-  std::vector<std::string> copies;  // the files of the project that lie beside a mount
+  // The regular files with which an upper layer begins, such as those of the project that lie
+  // beside a mount.
+  std::vector<std::string> copies;
+  // Only an image has these: the files of /etc that describe its network. Each is a mount point.
+  std::vector<std::string> network_files;
+  std::vector<std::string> filled_volumes;  // the shared ones that have got the image's files
   // Only an image has these: the upper layers that are not part of that one tree.
   struct Layer {
     std::string top;    // its mount point
