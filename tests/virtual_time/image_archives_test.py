@@ -125,6 +125,8 @@ class Archives(ArchiveCase):
                 ({configuration: members[configuration] + b" "}, "configuration does not have the digest"),
                 ({"manifest.json": json.dumps(manifest * 2)}, "has 2 images. Save each"),
                 ({"manifest.json": json.dumps([{**manifest[0], "Layers": []}])}, "different numbers of layers"),
+                ({"manifest.json": json.dumps([{**manifest[0], "Layers": ["0/layer.tar", "blobs/sha256/1"]}])},
+                 "lacks blobs/sha256/1, .* containerd image store.* Upgrade Docker"),
                 ({"manifest.json": "[1]"}, "manifest.json is invalid"),
                 ({"manifest.json": "-> manifest.json"}, "has no manifest.json. Write the file with `docker save")]:
             with self.subTest(said):

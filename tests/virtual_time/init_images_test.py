@@ -27,8 +27,9 @@ class InitImages(InitCase):
                 environment: [OF_SHELL, UNSET]
                 healthcheck: {test: [CMD, /probe, x]}
                 privileged: true
-                depends_on: [db, cache]
-              tagged: {build: ., image: "shop/tagged:1", healthcheck: {disable: true}}
+                depends_on: {db: {condition: service_healthy}, cache: {condition: service_started}}
+              tagged: {build: ., image: "shop/tagged:1", healthcheck: {disable: true},
+                       depends_on: {API: {condition: service_healthy}}}
               db: {image: "postgres:16", command: -c fsync=on, healthcheck: {test: pg_isready}}
               replica: {image: "postgres:16", depends_on: [db]}
               client: {image: "postgres:16", command: psql, restart: "no"}
@@ -40,12 +41,12 @@ class InitImages(InitCase):
                     "healthcheck": ["/probe", "x"], "user": "1000:1000", "directory": "/app", "init": True,
                     "stop-signal": "SIGINT", "depends-on": ["db", "cache"],
                     "environment": {"OF_SHELL": {"expand": "${OF_SHELL}"}}},
-            "tagged": {"image": "shop/tagged:1", "healthcheck": False},
+            "tagged": {"image": "shop/tagged:1", "healthcheck": False, "depends-on": ["API"]},
             "db": {"image": "postgres:16", "prepare": True, "command": ["-c", "fsync=on"],
                    "healthcheck": ["sh", "-c", "pg_isready"]},
-            "replica": {"image": "postgres:16", "depends-on": ["db"]},
+            "replica": {"image": "postgres:16", "healthcheck": False, "depends-on": {"db": "started"}},
             "client": {"image": "postgres:16", "command": ["psql"], "once": True},
-            "cache": {"image": "redis"}})
+            "cache": {"image": "redis", "healthcheck": False}})
         self.assertIn("\n# restart = true  #", (self.directory / "bruit.toml").read_text())
         for text in ("API: `privileged`.", "neither: the whole service",
                      "  docker compose --file compose.yaml build\n  docker pull postgres:16\n  docker pull redis\n"):

@@ -118,7 +118,6 @@ class ComposeFiles(InitCase):
         self.assertEqual((self.directory / "bruit.toml").read_text().count("\n# restart = true  #"), 1)
 
     def test_all_that_is_left_out_or_missing_is_listed(self):
-        self.put("compose.override.yaml")
         file = self.convert("""
             include: [other.yaml]
             services:
@@ -136,7 +135,7 @@ class ComposeFiles(InitCase):
         self.assertEqual(list(file["services"]), ["web"])
         for text in ("`include`", "mailhog/mailhog", "debug: the whole service", "the image node:20",
                      "`enviroment` and `healthcheck.retries`", "TMPDIR",
-                     "none.env", 'the port "http"', "compose.override.yaml", "lacks: ./missing.sh, no-such-tool\n"):
+                     "none.env", 'the port "http"', "lacks: ./missing.sh, no-such-tool\n"):
             self.assertIn(text, self.said)
 
     def test_volumes_are_taken_and_mounts_and_extended_services_are_listed(self):
@@ -223,14 +222,15 @@ CMD exit 1
 
     def test_a_health_check_is_taken_in_all_its_forms(self):
         self.put("Dockerfile", "FROM x\nHEALTHCHECK --interval=1s CMD test -e built\nCMD sleep 1d\n")
+        waiting = "b: {command: sleep 1d, depends_on: {a: {condition: service_healthy}}}"
         for check, command in (("{test: test -e up}", "exec sh -c 'test -e up'"),
                                ("{test: [CMD-SHELL, test -e up]}", "exec sh -c 'test -e up'"),
                                ("{test: [CMD, test, -e, up]}", "exec test -e up"), ("{test: [NONE]}", None),
                                ("{}", "exec sh -c 'test -e built'"), ("{disable: true}", None),
-                               ("{test: no-such-program}", None)):
-            service = self.convert(f"services: {{a: {{build: ., healthcheck: {check}}}}}")["services"]["a"]
-            self.assertEqual(service.get("healthcheck"), command, check)
-        self.assertIn("a: `healthcheck`, because this machine lacks no-such-program", self.said)
+                               ("{test: no-such-program}", "exec sh -c no-such-program")):
+            services = self.convert(f"services: {{a: {{build: ., healthcheck: {check}}}, {waiting}}}")["services"]
+            self.assertEqual(services["a"].get("healthcheck"), command, check)
+        self.assertIn("which this machine lacks: no-such-program", self.said)
 
     def test_a_path_in_a_url_follows_its_volume_and_a_mount_that_is_not_shared_is_listed(self):
         services = self.convert("""

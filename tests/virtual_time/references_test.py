@@ -22,6 +22,7 @@ COMPOSE = """
         healthcheck: {test: [CMD, test, -n, "${OF_SHELL}"]}
       test:
         command: [python3, show.py, "${OF_SHELL}"]
+        depends_on: {api: {condition: service_healthy}}
         env_file: api.env
         environment: *variables
     """

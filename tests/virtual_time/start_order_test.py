@@ -30,6 +30,17 @@ class Order(ProjectCase):
         self.assertEqual(self.run_application("--check-repeat").obstacles, [])
         self.assertEqual(self.starts(), {"migrate": [8], "api": [10], "seed": [13], "test": [13]})
 
+    def test_a_dependency_may_need_only_the_start(self):
+        services = {"slow": job("sleep 4"), "late": job("sleep 3", **after("slow")),
+                    "db": {"command": "sleep 1d", "healthcheck": "sleep 9"}}
+        for condition, second in ("started", "4"), ("ready", "9"):
+            conditions = {"late": "started", "db": condition}
+            self.write({"api": {"command": SECOND + STAY, "depends-on": conditions}, **services})
+            self.run_application()
+            self.assertEqual(self.said_by("api"), [second])
+        self.write({"api": {"command": "x", "depends-on": {"db": "healthy"}}, **services})
+        self.assertIn('must be "ready" or "started"', self.run_application(status=254).said)
+
     def test_a_restart_waits_for_nothing_and_repeats_no_finished_job(self):
         self.write_chain()
         self.run_application(*self.faults("0s kill db", "0s kill api", "0s power-cut migrate", "1s restart api",

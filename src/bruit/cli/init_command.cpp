@@ -4,16 +4,17 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
 #include <memory>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 #include "bruit/application/file/application_file.h"
 #include "bruit/application/images/images.h"
+#include "bruit/application/init/compose_project.h"
 #include "bruit/application/init/sources.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/output/command_line.h"
@@ -28,15 +29,12 @@
 namespace bruit::cli {
 namespace {
 
-// In the order of Compose's own preference.
-constexpr std::array usual_init_sources{"compose.yaml",       "compose.yml", "docker-compose.yaml",
-                                        "docker-compose.yml", "Procfile",    "Procfile.dev"};
-
 // Empty if the directory has none.
-std::filesystem::path find_init_source(const std::filesystem::path& directory) {
-  for (const char* const name : usual_init_sources) {
+std::vector<std::filesystem::path> find_init_sources(const std::filesystem::path& directory) {
+  if (auto files = application::find_compose_files(directory); !files.empty()) return files;
+  for (const char* const name : {"Procfile", "Procfile.dev"}) {
     if (std::error_code ignored; std::filesystem::exists(directory / name, ignored))
-      return directory / name;
+      return {directory / name};
   }
   return {};
 }
@@ -59,7 +57,7 @@ void write_new_file(const std::string& path, const std::string& text) {
 }
 
 // bruit never pulls or builds an image.
-std::string describe_images(const application::ApplicationDraft& draft, const std::string& source) {
+std::string describe_images(const application::ApplicationDraft& draft) {
   if (draft.lacks_an_image) {
     return "\nTo run each service in its image instead, remove the file, and run `bruit init "
            "--images`.\n";
@@ -68,8 +66,12 @@ std::string describe_images(const application::ApplicationDraft& draft, const st
   std::string text =
       "\nImages are experimental. Get them first, and build again after each change:\n\n";
   if (!draft.built_images.empty()) {
-    const std::string path = (draft.directory / source).lexically_normal();
-    text += fmt::format("  {}\n", shell_line({"docker", "compose", "--file", path, "build"}));
+    std::vector<std::string> words{"docker", "compose"};
+    for (const std::filesystem::path& source : draft.sources) {
+      words.insert(words.end(), {"--file", source.lexically_normal().string()});
+    }
+    words.emplace_back("build");
+    text += fmt::format("  {}\n", shell_line(words));
   }
   for (const std::string& image : draft.pulled_images) {
     if (!draft.built_images.contains(image)) text += fmt::format("  docker pull {}\n", image);
@@ -81,20 +83,18 @@ std::string describe_images(const application::ApplicationDraft& draft, const st
   return text;
 }
 
-std::string describe_draft(const application::ApplicationDraft& draft, const std::string& source,
-                           const std::string& file) {
+std::string describe_draft(const application::ApplicationDraft& draft, const std::string& file) {
+  const std::string source = application::names_of_sources(draft);
   std::vector<std::string> names;
   names.reserve(draft.services.size());
   for (const application::ServiceDraft& service : draft.services) names.push_back(service.name);
-  std::string text =
-      fmt::format("Wrote {} from {}, with {} {}.\n", file, workbench::excerpt(source),
-                  names.size() == 1 ? "the service" : "the services",
-                  workbench::enumerate(names, names.size()));
+  std::string text = fmt::format("Wrote {} from {}, with {} {}.\n", file, source,
+                                 names.size() == 1 ? "the service" : "the services",
+                                 workbench::enumerate(names, names.size()));
   if (names.empty()) {
-    text =
-        fmt::format("Wrote {} as a template, because {}.\n", file,
-                    source.empty() ? "the directory has no Compose file and no Procfile"
-                                   : workbench::excerpt(source) + " has no service with a command");
+    text = fmt::format("Wrote {} as a template, because {}.\n", file,
+                       source.empty() ? "the directory has no Compose file and no Procfile"
+                                      : "no service of " + source + " has a command");
   }
   std::vector<std::string> ports;
   for (const application::ServiceDraft& service : draft.services) {
@@ -111,7 +111,7 @@ std::string describe_draft(const application::ApplicationDraft& draft, const std
     text += fmt::format("\nInstall these programs, which this machine lacks: {}\n",
                         fmt::join(draft.missing_programs, ", "));
   }
-  text += describe_images(draft, source);
+  text += describe_images(draft);
   const std::string guess = guess_check(draft);
   const std::string first =
       names.empty()          ? "Name your services and your test in the file, and then run"
@@ -133,11 +133,13 @@ int init_application(const std::string& given, bool uses_images) {
         fmt::format("{} does not exist. Name a Compose file, a Procfile or a directory", given));
   }
   const bool is_directory = fs::is_directory(given, ignored);
-  const fs::path source = is_directory ? find_init_source(given) : "." / fs::path(given);
-  const fs::path directory = is_directory ? fs::path(given) : source.parent_path();
+  const fs::path named = "." / fs::path(given);
+  const fs::path directory = is_directory ? fs::path(given) : named.parent_path();
   const std::string file = (directory / application::usual_application_file).lexically_normal();
   if (fs::exists(fs::symlink_status(file, ignored))) refuse_to_overwrite(file);
-  const std::string name = source.filename();
+  const std::vector<fs::path> sources =
+      is_directory ? find_init_sources(given) : std::vector<fs::path>{named};
+  const std::string name = sources.empty() ? "" : sources.front().filename();
   application::ApplicationDraft draft{.directory = directory};
   const bool is_procfile = workbench::ascii_lower(name).find("procfile") < name.size();
   if (uses_images && (name.empty() || is_procfile)) {
@@ -145,11 +147,11 @@ int init_application(const std::string& given, bool uses_images) {
         "--images needs a Compose file, which names the images. Name one, or remove the flag");
   }
   if (!name.empty()) {
-    draft = is_procfile ? application::read_procfile(source)
-                        : application::read_compose_file(source, uses_images);
+    draft = is_procfile ? application::read_procfile(sources.front())
+                        : application::read_compose_files(sources, uses_images);
   }
   if (draft.check.empty() && !draft.steps) draft.expect_programs_of(guess_check(draft));
-  const std::string text = to_toml(draft, name.empty() ? name : workbench::excerpt(name));
+  const std::string text = to_toml(draft);
   try {
     if (text.size() > workbench::application_limit.mebibytes << 20U)
       throw std::invalid_argument("it exceeds the limit of its size");
@@ -162,7 +164,7 @@ int init_application(const std::string& given, bool uses_images) {
                     in_line != nullptr ? in_line->reason.what() : error.what()));
   }
   write_new_file(file, text);
-  print_fitted(stdout, describe_draft(draft, name, file));
+  print_fitted(stdout, describe_draft(draft, file));
   return exit_valid;
 }
 

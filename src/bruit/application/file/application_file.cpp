@@ -45,6 +45,9 @@ class ApplicationParser {
     }
     for (const auto& [key, node] : file) read_entry(key, node);
     services_.finish();
+    if (const toml::table* const variables = file["environment"].as_table()) {
+      read_variables(*variables);
+    }
     if (const auto entry = file.find("subnet"); entry != file.end()) {
       read_subnet(entry->first, entry->second);
     }
@@ -97,10 +100,7 @@ class ApplicationParser {
     } else if (key == "steps") {
       services_.read_steps(key, node);
     } else if (key == "environment") {
-      for (const auto& [name, value] : table_of(key, node)) {
-        refuse_misplaced(name, "environment");
-        application_.environment.push_back(values_.variable_of(name, value));
-      }
+      for (const auto& [name, value] : table_of(key, node)) refuse_misplaced(name, "environment");
     } else if (key == "shared") {
       read_shared(key, node);
     } else if (key == "prepare" || is_key_of_start(key)) {
@@ -122,6 +122,16 @@ class ApplicationParser {
                !read_step("load", application_.load, key, node) &&
                !read_step("check", application_.check, key, node)) {
       refuse_key(key, keys_of_application(), "the file");
+    }
+  }
+
+  // Call this when the hosts are known.
+  void read_variables(const toml::table& variables) {
+    const bool has_only_images = std::ranges::all_of(
+        application_.hosts,
+        [](const workbench::ServiceHost& host) { return host.image.has_value(); });
+    for (const auto& [name, value] : variables) {
+      application_.environment.push_back(values_.variable_of(name, value, has_only_images));
     }
   }
 

@@ -64,14 +64,29 @@ bool is_name_of_image(std::string_view image) {
          });
 }
 
+bool is_variable_of_shell(std::string_view name) {
+  return !name.empty() && !is_plain_digit(name.front()) &&
+         std::ranges::all_of(name, is_of_variable);
+}
+
+bool is_like_key_of_service(std::string_view name) {
+  constexpr std::array keys{"command", "ports", "aliases", "replicas", "restart", "prepare"};
+  return std::ranges::count(keys, name) > 0;
+}
+
 std::optional<std::string> why_variable_is_refused(const std::string& name,
-                                                   const std::string& value) {
-  if (name.empty() || is_plain_digit(name.front()) || !std::ranges::all_of(name, is_of_variable)) {
-    return "is not a valid name of a variable. Use letters, digits and _";
+                                                   const std::string& value, bool has_image) {
+  if (name.empty() || name.find('=') < name.size() || name.find('\0') < name.size()) {
+    return "is not a valid name of a variable. Give it a name without = and NUL";
   }
-  if (name.starts_with("BRUIT_") || name == "TMPDIR" || name == "ANTITHESIS_OUTPUT_DIR" ||
-      name == "ANTITHESIS_SDK_LOCAL_OUTPUT") {
+  if (name.starts_with("BRUIT_") || (name == "TMPDIR" && !has_image) ||
+      name == "ANTITHESIS_OUTPUT_DIR" || name == "ANTITHESIS_SDK_LOCAL_OUTPUT") {
     return "is a variable that bruit sets itself. Remove it";
+  }
+  if (has_image) return std::nullopt;
+  if (!is_variable_of_shell(name)) {
+    return "is not a valid name of a variable. Use letters, digits and _, or set it in the "
+           "`environment` of a service with an image";
   }
   for (const std::string& used :
        {name, std::string("BRUIT_"), std::string("PWD"), std::string("HOME")}) {

@@ -29,9 +29,13 @@ bool is_alias_of_host(std::string_view name);
 bool is_file_of_image(std::string_view image);
 bool is_name_of_image(std::string_view image);
 
-// Returns what follows the variable's name in an error, or nothing if a file may set it.
+bool is_variable_of_shell(std::string_view name);
+// Returns what follows the variable's name in an error, or nothing if a file may set it. In an
+// image, no shell stands before the command, and bruit sets no TMPDIR.
 std::optional<std::string> why_variable_is_refused(const std::string& name,
-                                                   const std::string& value);
+                                                   const std::string& value, bool has_image);
+// Among the variables of a service, such a name is a misplaced key unless it has a reference.
+bool is_like_key_of_service(std::string_view name);
 
 // Takes "5432", "15432:5432", and the same with an address before it or "/tcp" or "/udp" after it.
 std::optional<workbench::PortMapping> parse_port_mapping(std::string_view text);

@@ -27,6 +27,21 @@ bool is_like_setting(const toml::key& key, const toml::node& node) {
   return key == "max-delay" && text.find_first_of("0123456789") == 0;
 }
 
+// For `depends-on` as a table. Each name must be that of a service, which limits their number.
+void read_conditions(const toml::table& conditions, workbench::ServiceHost& host) {
+  for (const auto& [service, node] : conditions) {
+    const std::string condition =
+        workbench::ascii_lower(workbench::trim(node.value_or(std::string_view())));
+    if (condition != "ready" && condition != "started") {
+      refuse_entry(service,
+                   "in `depends-on` must be \"ready\" or \"started\". Write it as in depends-on = "
+                   "{ db = \"ready\" }");
+    }
+    host.dependencies.emplace_back(service.str());
+    if (condition == "started") host.started_dependencies.emplace_back(service.str());
+  }
+}
+
 }  // namespace
 
 void ServiceReader::read_service(const toml::key& key, const toml::node& node) {
@@ -148,7 +163,11 @@ void ServiceReader::read_start(const toml::key& key, const toml::node& node,
   } else if (key == "healthcheck") {
     host.health_check = values_.command_of(key, node);
   } else if (key == "depends-on") {
-    host.dependencies = values_.list_of(key, node, "[\"db\"]");
+    if (const toml::table* const conditions = node.as_table()) {
+      read_conditions(*conditions, host);
+    } else {
+      host.dependencies = values_.list_of(key, node, "[\"db\"]");
+    }
     dependency_keys_.emplace(host.service, key);
   } else {
     for (const std::string& text : values_.list_of(key, node, "[\"data:/var/lib/app\"]")) {
@@ -169,14 +188,14 @@ void ServiceReader::read_own_variables(const toml::key& key, const toml::node& n
                  "must be a table. Write it as in environment = { PORT = 8000, MODE = \"test\" }");
   }
   for (const auto& [name, value] : *node.as_table()) {
-    if (name == "command" || name == "ports" || name == "aliases" || name == "replicas" ||
-        name == "restart" || name == "prepare" || (is_key_of_start(name) && value.is_array())) {
+    if ((is_like_key_of_service(name.str()) && !value.is_table()) ||
+        (is_key_of_start(name) && value.is_array())) {
       refuse_entry(name,
                    fmt::format("stands below [services.{}.environment], and so is a variable. "
                                "Move the line above that table",
                                host.service));
     }
-    host.environment.push_back(values_.variable_of(name, value));
+    host.environment.push_back(values_.variable_of(name, value, host.image.has_value()));
   }
 }
 

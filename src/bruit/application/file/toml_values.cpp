@@ -183,9 +183,12 @@ std::string TextValues::value_of_reference(const toml::key& key, const toml::tab
   const bool is_valid =
       (files != nullptr || has_expression) && (name == nullptr || name->is_string());
   if (!is_valid || reference.size() != (name != nullptr || has_split ? 2U : 1U)) {
-    refuse_entry(key, fmt::format("has a table that is not a reference. Write it as in {{ expand = "
-                                  "\"${{TOKEN}}\" }}{}",
-                                  is_variable ? " or { env-file = \".env\" }" : ""));
+    refuse_entry(
+        key,
+        fmt::format(
+            "has a table that is not a reference. Write it as in {{ expand = "
+            "\"${{TOKEN}}\" }}{}",
+            is_variable ? " or { env-file = \".env\" }, and put a name with dots in quotes" : ""));
   }
   std::string expression = text_of(key, reference["expand"].value_or(std::string()));
   const auto paths = files != nullptr ? list_of(key, *files, "{ env-file = \".env\" }")
@@ -218,9 +221,10 @@ std::vector<std::string> TextValues::words_of(const toml::key& key, const toml::
   }
 }
 
-std::string TextValues::variable_of(const toml::key& key, const toml::node& node) const {
+std::string TextValues::variable_of(const toml::key& key, const toml::node& node,
+                                    bool has_image) const {
   const std::string name(key.str());
-  if (const auto why = why_variable_is_refused(name, {})) refuse_entry(key, *why);
+  if (const auto why = why_variable_is_refused(name, {}, has_image)) refuse_entry(key, *why);
   if (const toml::table* const reference = node.as_table()) {
     return name + "=" + value_of_reference(key, *reference, /*is_variable=*/true);
   }
@@ -234,7 +238,7 @@ std::string TextValues::variable_of(const toml::key& key, const toml::node& node
   } else {
     refuse_entry(key, "must be a text or a whole number. Put its value in quotes");
   }
-  if (const auto why = why_variable_is_refused(name, value)) refuse_entry(key, *why);
+  if (const auto why = why_variable_is_refused(name, value, has_image)) refuse_entry(key, *why);
   return name + "=" + value;
 }
 

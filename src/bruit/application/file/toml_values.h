@@ -45,8 +45,8 @@ class TextValues {
                                    std::string_view example) const;
   // A word of a command in an image: a text, a number or a reference, which may give several.
   std::vector<std::string> words_of(const toml::key& key, const toml::node& node) const;
-  // Returns NAME=value.
-  std::string variable_of(const toml::key& key, const toml::node& node) const;
+  // Returns NAME=value. `has_image` holds if each host that gets the variable has an image.
+  std::string variable_of(const toml::key& key, const toml::node& node, bool has_image) const;
 
  private:
   std::string value_of_reference(const toml::key& key, const toml::table& reference,

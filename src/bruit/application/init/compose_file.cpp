@@ -5,14 +5,17 @@
 #include <array>
 #include <charconv>
 #include <cstdlib>
+#include <list>
 #include <set>
-#include <sstream>
 #include <stdexcept>
 
 #include "bruit/application/file/application_values.h"
 #include "bruit/application/file/dependencies.h"
 #include "bruit/application/init/compose_images.h"
 #include "bruit/application/init/compose_keys.h"
+#include "bruit/application/init/compose_merge.h"
+#include "bruit/application/init/compose_order.h"
+#include "bruit/application/init/compose_project.h"
 #include "bruit/application/init/compose_values.h"
 #include "bruit/application/init/container.h"
 #include "bruit/application/init/databases.h"
@@ -79,24 +82,32 @@ std::size_t start_of_path_in(std::string_view value) {
                                                                            : std::string_view::npos;
 }
 
+// Compose does not say on which of its ports a service listens, so any of them suffices.
+void await_port(std::uint16_t port, ServiceDraft& service) {
+  std::vector<std::uint16_t>& ports = service.awaited_ports;
+  if (service.is_port_known || ports.size() == application_list_size_max) return;
+  if (std::ranges::count(ports, port) == 0) ports.push_back(port);
+}
+
 class ComposeReader : ComposeValues {
  public:
-  explicit ComposeReader(ApplicationDraft& draft) : ComposeValues(draft), volumes_(draft) {}
+  // Both arguments outlive the object.
+  ComposeReader(ApplicationDraft& draft, const Yaml& file)
+      : ComposeValues(draft), file_(file), volumes_(draft), order_(*this, file["services"]) {}
 
-  // `is_whole` is false if another file may add services.
-  void read(const Yaml& file, bool is_whole) {
-    const Yaml& services = file["services"];
+  void read() {
+    const Yaml& services = file_["services"];
     if (services.entries.empty()) {
-      fail_at_line(std::max<std::size_t>(services.line, 1),
+      fail_at_line(services.is_null() ? file_.line : services.line,
                    "the file has no services. Add the key `services`, and each service below it");
     }
     if (services.entries.size() > 2 * std::size_t{workbench::service_hosts_max}) {
       fail_at_line(services.line, fmt::format("the file exceeds the limit of {} services",
                                               2 * workbench::service_hosts_max));
     }
-    list_other_keys(file);
-    may_lack_services_ =
-        !is_whole || !file["include"].is_null() || variables().find("COMPOSE_FILE");
+    const bool may_lack_services =
+        list_unread_compose_files(variables(), draft_) || !file_["include"].is_null();
+    list_other_keys();
     for (const auto& [name, service] : services.entries) {
       if (service->kind != Yaml::Kind::map) {
         fail_at_line(
@@ -104,19 +115,25 @@ class ComposeReader : ComposeValues {
             fmt::format("the service {} has no keys. Check their indentation", excerpt(name)));
       }
       if (check_.empty() && (name == "test" || name == "tests")) check_ = name;
-      if (name == check_ || has_active_profile(*service)) enable(name, services);
+      if (name == check_ || order_.has_active_profile(*service))
+        order_.enable(name, may_lack_services);
     }
-    if (const auto wrong = find_wrong_dependency(dependencies_)) {
+    if (const auto wrong = find_wrong_dependency(order_.dependencies())) {
       fail_at_line(services[wrong->service].line,
                    fmt::format("`depends_on` of {} {}", excerpt(wrong->service), wrong->why));
     }
-    for (const auto& [name, service] : services.entries) read_service(name, *service, file);
+    for (const auto& [name, awaited] : order_.dependencies()) {
+      volumes_.add_users(mounts_of(services[name]), replicas_of(services[name]));
+    }
+    for (const auto& [name, service] : services.entries) read_service(name, *service);
     for (const auto& [name, index] : places_) add_dependencies(name, draft_.services[index]);
+    draft_.list_awaited_ports();
+    for (const ServiceDraft& service : draft_.services) list_foreign_localhost(service);
   }
 
  private:
-  void list_other_keys(const Yaml& file) {
-    for (const auto& [key, value] : file.entries) {
+  void list_other_keys() {
+    for (const auto& [key, value] : file_.entries) {
       constexpr std::array needless{"services", "version", "name", "volumes", "networks"};
       if (std::ranges::count(needless, key) > 0 || key.starts_with("x-")) continue;
       if (draft_.uses_images && (key == "secrets" || key == "configs")) continue;
@@ -124,55 +141,12 @@ class ComposeReader : ComposeValues {
           key == "include" ? fmt::format("All that `include` names. {}.", remedy_of_compose)
                            : fmt::format("The key `{}` of the file.", excerpt(key)));
     }
-    if (variables().find("COMPOSE_FILE")) {
-      draft_.left_out.push_back(
-          fmt::format("Any other file that COMPOSE_FILE names. {}.", remedy_of_compose));
-    }
   }
 
-  bool has_active_profile(const Yaml& service) {
-    const std::vector<const Yaml*> profiles = items_of(service["profiles"]);
-    std::istringstream active(variables().find("COMPOSE_PROFILES").value_or(""));
-    for (std::string word; std::getline(active, word, ',');) {
-      const std::string_view name = workbench::trim(word);
-      const auto is_named = [&](const Yaml* each) { return name == "*" || text_of(*each) == name; };
-      if (std::ranges::any_of(profiles, is_named)) return true;
-    }
-    return profiles.empty();
-  }
-
-  // Compose starts the service, and so those that it needs. A link implies a dependency.
-  void enable(const std::string& name, const Yaml& services) {
-    if (!dependencies_.try_emplace(name).second) return;
-    const Yaml& service = services[name];
-    volumes_.add_users(mounts_of(service), replicas_of(service));
-    const auto await = [&](const std::string& other, bool is_optional = false) {
-      const bool exists = !services[other].is_null();
-      if (is_optional && (!exists || !has_active_profile(services[other]))) return;
-      if (std::ranges::count(dependencies_[name], other) == 0) dependencies_[name].push_back(other);
-      if (exists || may_lack_services_) enable(other, services);
-    };
-    for (const auto& [other, dependency] : service["depends_on"].entries) {
-      const std::string condition = text_of((*dependency)["condition"]);
-      if (condition == "service_completed_successfully") one_shots_.insert(other);
-      if (condition == "service_healthy") awaited_health_.emplace(other, name);
-      await(other, text_of((*dependency)["required"]) == "false");
-    }
-    if (service["depends_on"].kind != Yaml::Kind::map) {
-      for (const Yaml* const other : items_of(service["depends_on"])) await(text_of(*other));
-    }
-    for (const Yaml* const link : items_of(service["links"])) {
-      const std::string text = text_of(*link);
-      const std::size_t colon = text.find(':');
-      await(text.substr(0, colon));
-      if (colon != std::string::npos)
-        linked_names_.emplace(text.substr(0, colon), text.substr(colon + 1));
-    }
-  }
-
-  // Under Compose, a service that needs a slow one restarts until that is up. Here it waits.
+  // Under Compose, a service that needs a slow one restarts until that is up. Without an image, it
+  // waits here for a port instead.
   void add_dependencies(const std::string& name, ServiceDraft& service) {
-    for (const std::string& other : dependencies_.at(name)) {
+    for (const std::string& other : order_.dependencies().at(name)) {
       if (!places_.contains(other)) {
         leave_out(name,
                   fmt::format("`depends_on` {}, which is not a service here", excerpt(other)));
@@ -181,18 +155,33 @@ class ComposeReader : ComposeValues {
       ServiceDraft& awaited = draft_.services[places_.at(other)];
       service.dependencies.push_back(awaited.name);
       if (service.image) service.image->prepares_by_start.reset();  // A replica cannot start alone.
-      if (service.is_job && own_health_.contains(other) &&
-          !awaited_health_.contains({other, name})) {
-        draft_.guesses.push_back(
-            fmt::format("{} waits until {} is healthy, unlike under Compose. If that needs this "
-                        "job, remove the job's `depends-on`.",
-                        service.name, awaited.name));
+      // The other may need this service to become healthy, or to end.
+      if (order_.needs_only_start(name, other) && (awaited.is_job || own_health_.contains(other))) {
+        service.started_dependencies.insert(awaited.name);
       }
       // An image need not have the shell that the probe needs.
-      if (!awaited.health_check.empty() || !awaited.awaited_port || awaited.image) continue;
-      awaited.health_check = probe_of_port(*awaited.awaited_port);
+      if (!awaited.health_check.empty() || awaited.awaited_ports.empty() || awaited.image) continue;
+      awaited.health_check = probe_of_ports(awaited.awaited_ports);
       draft_.guesses.push_back(fmt::format("{} is ready when its port {} accepts connections.",
-                                           awaited.name, *awaited.awaited_port));
+                                           awaited.name, text_of_ports(awaited.awaited_ports)));
+    }
+  }
+
+  // Without an image, a host has the published ports on its localhost, which a container has not.
+  void list_foreign_localhost(const ServiceDraft& service) {
+    if (service.image) return;
+    std::set<std::optional<std::uint16_t>> named{port_of_localhost_in(service.health_check)};
+    for (const auto& [variable, value] : service.environment) {
+      named.insert(port_of_localhost_in(draft_.references.resolved(value)));
+    }
+    for (const ServiceDraft& other : draft_.services) {
+      for (const workbench::PortMapping& port : other.ports) {
+        if (&other == &service || !named.contains(port.published)) continue;
+        draft_.guesses.push_back(fmt::format(
+            "{0} reaches {1} at localhost:{2} while it does not listen there itself, unlike under "
+            "Compose. If it must not, publish another port for {1}.",
+            service.name, other.name, port.published));
+      }
     }
   }
 
@@ -276,6 +265,7 @@ class ComposeReader : ComposeValues {
       container.entrypoint = words_of(service["entrypoint"]);
       container.command.clear();
     }
+    if (container.entrypoint == std::vector<std::string>{""}) container.entrypoint.clear();
     if (!service["command"].is_null()) container.command = words_of(service["command"]);
     if (context) container.choose_local_directory(draft_.directory, *context);
     read_health_check(service["healthcheck"], container.health_check);
@@ -312,7 +302,7 @@ class ComposeReader : ComposeValues {
         leave_out(result.name, fmt::format("the port \"{}\", which is not valid", excerpt(text)));
       const bool is_udp = text.ends_with("/udp") || (*item)["protocol"].text == "udp";
       for (const workbench::PortMapping& port : ports) {
-        if (!result.awaited_port && !is_udp) result.awaited_port = port.target;
+        if (!is_udp) await_port(port.target, result);
         if (std::ranges::count(result.ports, port) > 0) continue;
         if (result.ports.size() < application_list_size_max &&
             published_.insert(port.published).second) {
@@ -326,27 +316,29 @@ class ComposeReader : ComposeValues {
     }
   }
 
-  // The port of a health check is better than the first published one, which may be a debugger's.
+  // The port of a health check is better than the published ones, of which one may be a debugger's.
   void read_awaited_port(const Yaml& service, ServiceDraft& result) {
     for (const Yaml* const item : items_of(service["expose"])) {
       const auto port = parse_port_mapping(text_of(*item));
-      if (port && !result.awaited_port && !item->text.ends_with("/udp"))
-        result.awaited_port = port->target;
+      if (port && !item->text.ends_with("/udp")) await_port(port->target, result);
     }
     for (const Yaml* const word : items_of(service["healthcheck"]["test"])) {
-      if (const auto port = port_of_localhost_in(text_of(*word))) result.awaited_port = port;
+      if (const auto port = port_of_localhost_in(text_of(*word))) result.awaited_ports = {*port};
     }
   }
 
   void read_names(const std::string& name, const Yaml& service, ServiceDraft& result) {
-    std::vector<std::string> names{name, text_of(service["hostname"]),
-                                   text_of(service["container_name"])};
+    const std::string hostname = text_of(service["hostname"]);
+    if (!hostname.empty() && (hostname != result.name || result.replicas > 1)) {
+      leave_out(name, fmt::format("`hostname`. {} is only an alias, and not the host's own name",
+                                  excerpt(hostname)));
+    }
+    std::vector<std::string> names{name, hostname, text_of(service["container_name"])};
     for (const auto& [network, settings] : service["networks"].entries) {
       for (const Yaml* const alias : items_of((*settings)["aliases"]))
         names.push_back(text_of(*alias));
     }
-    for (auto [link, end] = linked_names_.equal_range(name); link != end; ++link)
-      names.push_back(link->second);
+    for (const std::string& each : order_.linked_names(name)) names.push_back(each);
     for (const std::string& each : names) {
       if (each.empty() || (each == result.name && result.replicas == 1) ||
           std::ranges::count(result.aliases, each) > 0)
@@ -374,48 +366,49 @@ class ComposeReader : ComposeValues {
     return count;
   }
 
-  bool is_health_awaited(const std::string& name) const {
-    return std::ranges::any_of(awaited_health_,
-                               [&](const auto& each) { return each.first == name; });
+  // Compose merely reports the health of a service for which none waits, whereas a test begins only
+  // when all checks have passed. A worker often inherits a check that suits only the server.
+  bool needs_health_check(const std::string& name, bool is_job, bool is_known) {
+    const bool is_needed = !is_job && order_.is_health_awaited(name);
+    if (is_known && !is_needed) {
+      leave_out(name, is_job ? "`healthcheck`, because a job is ready when it ends"
+                             : "`healthcheck`, because no service waits for `service_healthy`");
+    }
+    return is_needed;
   }
 
-  // Returns why the service is taken for a job, or an empty text.
-  std::string_view why_job(const std::string& name, const Yaml& service) {
-    if (one_shots_.contains(name)) return "another service waits for its completion";
-    const bool serves = !items_of(service["ports"]).empty() ||
-                        !items_of(service["expose"]).empty() ||
-                        !service["healthcheck"]["test"].is_null() || is_health_awaited(name);
-    if (serves || text_of(service["restart"]) != "no") return {};
-    return "it has `restart: \"no\"`, and no port or health check";
-  }
-
-  // The check of a database names the sockets and passwords of its image. One that no service
-  // awaits must not prevent a test for lack of a program.
+  // The check of a database names the sockets and passwords of its image.
   void add_health_check(const std::string& name, Container container, bool is_database,
                         ServiceDraft& result) {
     if (container.health_check.empty()) return;
-    if (result.is_job) return leave_out(name, "`healthcheck`, because a job is ready when it ends");
-    if (is_database && result.awaited_port) {
+    if (is_database && !result.awaited_ports.empty()) {
       return leave_out(
           name, "`healthcheck`, which is written for the image. The test waits for its port");
     }
+    if (!needs_health_check(name, result.is_job, /*is_known=*/true)) return;
     container.command = container.health_check;
     container.entrypoint.clear();
     container.volumes.clear();
-    ApplicationDraft trial{.directory = draft_.directory};
-    trial.expect_programs_of(join_words(container.local_words()), container.local_directory());
-    if (!trial.missing_programs.empty() && !is_health_awaited(name)) {
-      return leave_out(
-          name, "`healthcheck`, because this machine lacks " + *trial.missing_programs.begin());
-    }
-    draft_.missing_programs.merge(trial.missing_programs);
+    draft_.expect_programs_of(join_words(container.local_words()), container.local_directory());
     result.health_check = container.local_command();
     own_health_.insert(name);
   }
 
+  // Without words, the key turns off the image's check too. A job never runs that one.
+  void choose_health_check_of_image(const std::string& name, ServiceDraft& result) {
+    auto& words = result.image.value().health_check;
+    if (needs_health_check(name, result.is_job, words && !words->empty())) {
+      own_health_.insert(name);
+    } else if (result.is_job) {
+      words.reset();
+    } else {
+      words.emplace();
+    }
+  }
+
   void add_service(const std::string& name, const Yaml& service, const Container& container,
                    ServiceDraft result, bool is_database) {
-    const std::string_view why = is_database ? "" : why_job(name, service);
+    const std::string_view why = is_database ? "" : order_.why_job(name);
     result.is_job = !why.empty();
     if (result.is_job) {
       draft_.guesses.push_back(
@@ -430,12 +423,13 @@ class ComposeReader : ComposeValues {
       if (restart == "no") leave_out(name, "`restart: \"no\"`. A test restarts it after a crash");
       read_ports(service, result);
       read_awaited_port(service, result);
-      if (restart.starts_with("on-failure") && !result.awaited_port) {
+      if ((restart == "no" || restart.starts_with("on-failure")) && result.awaited_ports.empty()) {
         draft_.guesses.push_back(result.name +
                                  " keeps running. If it is meant to end, give it `once = true`.");
       }
     }
-    add_health_check(name, container, is_database, result);
+    result.image ? choose_health_check_of_image(name, result)
+                 : add_health_check(name, container, is_database, result);
     read_names(name, service, result);
     places_[name] = draft_.services.size();
     draft_.services.push_back(std::move(result));
@@ -446,9 +440,7 @@ class ComposeReader : ComposeValues {
     for (const ComposeMount& mount : mounts_) {
       if (!mount.is_bind) container.volumes.push_back(container.with_local_paths(mount.target));
     }
-    const std::string command = container.local_command();
-    draft_.check = container.environment.empty() ? join_words({"sh", "-c", command})
-                                                 : with_variables(container.environment, command);
+    draft_.check = with_variables(container.environment, {"sh", "-c", container.local_command()});
     draft_.guesses.push_back(fmt::format(
         "{} is the `check`.{}", name,
         container.volumes.empty()
@@ -471,6 +463,9 @@ class ComposeReader : ComposeValues {
                                 : "its command has only options for the entry point of " + whose));
       draft_.lacks_an_image = true;
       return false;
+    }
+    if (!service["working_dir"].is_null() && !container.source_of(container.working_directory)) {
+      leave_out(name, "`working_dir`, which no mount has. The command runs in the project");
     }
     list_unused_mounts(name, container);
     list_misplaced_copies(name, container);
@@ -502,28 +497,29 @@ class ComposeReader : ComposeValues {
     }
   }
 
-  void read_service_in_image(const std::string& name, const Yaml& service, const Yaml& file,
-                             std::uint32_t replicas) {
-    ComposeImages images(*this, volumes_, draft_, file);
+  void list_unfollowed_keys(const std::string& name, const Yaml& service) {
+    const std::vector<std::string> keys = unfollowed_keys_of(
+        service, file_, {.has_image = draft_.uses_images, .is_check = name == check_});
+    if (!keys.empty()) leave_out(name, workbench::enumerate(keys, keys.size()));
+  }
+
+  void read_service_in_image(const std::string& name, const Yaml& service, std::uint32_t replicas) {
+    ComposeImages images(*this, volumes_, draft_, file_);
     ServiceDraft result{.name = name == check_ ? name : draft_.name_for(name),
                         .replicas = replicas};
     if (!images.read(name, service, result)) return;
-    const std::vector<std::string> keys = unfollowed_keys_of(service, file, /*has_image=*/true);
-    if (!keys.empty()) leave_out(name, workbench::enumerate(keys, keys.size()));
+    list_unfollowed_keys(name, service);
     if (name == check_) return images.set_steps(service, std::move(result));
-    const bool is_database = !one_shots_.contains(name) && prepare_database_image(result);
-    if (!why_job(name, service).empty() && !is_database) result.image->health_check.reset();
-    if (result.image->health_check && !result.image->health_check->empty())
-      own_health_.insert(name);
+    const bool is_database = !order_.is_completion_awaited(name) && prepare_database_image(result);
     images.add_volumes(service, is_database, result);
     add_service(name, service, Container(), std::move(result), is_database);
   }
 
   // A service with the name of bruit's own host becomes the check.
-  void read_service(const std::string& name, const Yaml& service, const Yaml& file) {
+  void read_service(const std::string& name, const Yaml& service) {
     const std::uint32_t replicas = replicas_of(service);
     if (replicas == 0) return leave_out(name, "the whole service, which has no replicas");
-    if (!dependencies_.contains(name)) {
+    if (!order_.dependencies().contains(name)) {
       return leave_out(name,
                        "the whole service, because COMPOSE_PROFILES names none of its `profiles`");
     }
@@ -531,18 +527,17 @@ class ComposeReader : ComposeValues {
       return leave_out(
           name, fmt::format("the whole service, because of `extends`. {}", remedy_of_compose));
     }
-    if (draft_.uses_images) return read_service_in_image(name, service, file, replicas);
+    if (draft_.uses_images) return read_service_in_image(name, service, replicas);
     Container container = read_container(name, service);
     draft_.drop_refused(container.environment, excerpt(name));
     ServiceDraft result{.name = name == check_ ? name : draft_.name_for(name),
                         .environment = container.environment,
                         .replicas = replicas};
     const bool is_database =
-        name != check_ && !one_shots_.contains(name) && service["build"].is_null() &&
+        name != check_ && !order_.is_completion_awaited(name) && service["build"].is_null() &&
         replace_database_image(text_of(service["image"]), container, result, draft_);
     if (!is_database && !read_program(name, service, container)) return;
-    const std::vector<std::string> keys = unfollowed_keys_of(service, file, /*has_image=*/false);
-    if (!keys.empty()) leave_out(name, workbench::enumerate(keys, keys.size()));
+    list_unfollowed_keys(name, service);
     if (name == check_) return set_check(name, std::move(container));
     if (is_database) {
       list_mounts_of_database(name, result);
@@ -553,40 +548,37 @@ class ComposeReader : ComposeValues {
     add_service(name, service, container, std::move(result), is_database);
   }
 
+  const Yaml& file_;
   VolumePlan volumes_;
+  ComposeOrder order_;
   // The services have their names in the Compose file here.
   std::string check_;
-  Dependencies dependencies_;  // of those that Compose starts
-  bool may_lack_services_ = false;
   std::map<std::string, std::size_t> places_;  // in the draft
-  std::set<std::string> one_shots_;            // Another service waits for their end.
-  std::set<std::pair<std::string, std::string>> awaited_health_;  // each with a service that waits
-  std::set<std::string> own_health_;                      // The draft has their health checks.
-  std::multimap<std::string, std::string> linked_names_;  // by service
+  std::set<std::string> own_health_;           // The draft has their health checks.
   std::set<std::uint16_t> published_;
   std::vector<ComposeMount> mounts_;  // of the service that is being read
 };
 
 }  // namespace
 
-ApplicationDraft read_compose_file(const std::filesystem::path& file, bool uses_images) {
-  ApplicationDraft draft{.directory = file.parent_path(), .uses_images = uses_images};
-  const std::string text = read_project_file(file);
-  bool is_whole = true;
-  for (const char* const extension : {".override.yaml", ".override.yml"}) {
-    const std::filesystem::path other = std::filesystem::path(file).replace_extension(extension);
-    if (std::error_code ignored; !std::filesystem::exists(other, ignored)) continue;
-    is_whole = false;
-    draft.left_out.push_back(
-        fmt::format("{}. {}.", excerpt(other.filename().string()), remedy_of_compose));
+ApplicationDraft read_compose_files(const std::vector<std::filesystem::path>& files,
+                                    bool uses_images) {
+  constexpr std::size_t files_max = 20;
+  if (files.size() > files_max) {
+    throw std::invalid_argument(fmt::format(
+        "COMPOSE_FILE exceeds the limit of {} files. Run `bruit init` on the output of `docker "
+        "compose config`",
+        files_max));
   }
-  ComposeReader reader(draft);
-  try {
-    reader.read(*parse_yaml(text), is_whole);
-  } catch (const std::invalid_argument& error) {
-    throw std::invalid_argument(
-        fmt::format("{}: {}", file.lexically_normal().string(), error.what()));
+  ApplicationDraft draft{
+      .directory = files.front().parent_path(), .sources = files, .uses_images = uses_images};
+  std::list<std::string> names;  // The lines of the tree refer to them.
+  Yaml::Ref project = std::make_shared<const Yaml>();
+  for (const std::filesystem::path& file : files) {
+    names.push_back(file.lexically_normal());
+    project = merge_compose_files(project, parse_yaml(read_project_file(file), names.back()));
   }
+  ComposeReader(draft, *project).read();
   return draft;
 }
 

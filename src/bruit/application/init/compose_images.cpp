@@ -22,16 +22,6 @@ bool is_data_of_database(const std::string& target) {
                              [&](const char* top) { return (target + "/").starts_with(top); });
 }
 
-// Compose takes these words of YAML 1.1 too.
-bool truth_in(const Yaml& value, const std::string& text) {
-  constexpr std::array yes{"true", "yes", "on", "y"};
-  constexpr std::array no{"false", "no", "off", "n", ""};
-  const std::string word = workbench::ascii_lower(workbench::trim(text));
-  if (std::ranges::count(yes, word) > 0) return true;
-  if (std::ranges::count(no, word) == 0) fail_at_line(value.line, "expected true or false");
-  return false;
-}
-
 }  // namespace
 
 // Compose keeps only these characters of the name, and lets it begin with a letter or a digit.
@@ -49,7 +39,7 @@ std::string ComposeImages::project_name() {
     return (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '_' && c != '-';
   });
   if (name.erase(0, name.find_first_not_of("_-")).empty()) {
-    fail_at_line(std::max<std::size_t>(file_["name"].line, 1),
+    fail_at_line(file_["name"].is_null() ? file_.line : file_["name"].line,
                  "the name of the project has no ASCII letter or digit, so Compose cannot name its "
                  "images. Add a line such as `name: shop`");
   }
@@ -76,7 +66,7 @@ bool ComposeImages::read(const std::string& name, const Yaml& service, ServiceDr
   if (health_check != of_image) image.health_check = std::move(health_check);
   image.user = values_.text_of(service["user"]);
   image.directory = values_.text_of(service["working_dir"]);
-  image.has_init = truth_in(service["init"], values_.text_of(service["init"]));
+  image.has_init = values_.truth_of(service["init"]);
   result.stop_signal = values_.text_of(service["stop_signal"]);
   if (!result.stop_signal.empty() && workbench::parse_signal(result.stop_signal) == 0) {
     values_.leave_out(name, "`stop_signal`, which names no known signal");
@@ -87,7 +77,8 @@ bool ComposeImages::read(const std::string& name, const Yaml& service, ServiceDr
   return true;
 }
 
-// Compose mounts such a file read-only, and ignores its owner and its mode.
+// Compose mounts such a file read-only, and ignores its owner and its mode. Of two with one target,
+// the later counts.
 void ComposeImages::add_files(const Yaml& service, const std::string& kind,
                               const std::string& directory, const std::string& name,
                               std::vector<ComposeMount>& mounts) {
@@ -97,6 +88,7 @@ void ComposeImages::add_files(const Yaml& service, const std::string& kind,
     const std::string given = values_.text_of((*item)["target"]);
     const std::string target = std::filesystem::path(directory) / (given.empty() ? source : given);
     const std::string file = values_.text_of(file_[kind][source]["file"]);
+    std::erase_if(mounts, [&](const auto& each) { return each.is_file && each.target == target; });
     if (!file.empty()) {
       mounts.push_back({file, target, /*is_bind=*/true, /*is_read_only=*/true, /*is_file=*/true});
       continue;
@@ -154,11 +146,11 @@ void ComposeImages::set_steps(const Yaml& service, ServiceDraft steps) {
   if (words.empty()) {
     values_.leave_out(steps.name, "its command, which only its image has. Write it as `check`");
   } else {
-    draft_.check = with_variables(steps.environment, join_words(words));
+    draft_.check = with_variables(steps.environment, words);
   }
   draft_.guesses.push_back(fmt::format(
       "{} is the `check`, and all steps run in its image. If the services take more than a second "
-      "to start, give them a `healthcheck`, or wait for them in `setup`.",
+      "to start, give each a `healthcheck` in bruit.toml, or wait for them in `setup`.",
       steps.name));
   add_volumes(service, /*is_database=*/false, steps);
   draft_.steps = {.name = steps.name,

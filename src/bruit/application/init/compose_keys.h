@@ -8,7 +8,12 @@
 
 namespace bruit::application {
 
+struct ServiceUse {
+  bool has_image = false;
+  bool is_check = false;  // Its command becomes a step, which has no host of its own.
+};
+
 // Each is fit to be shown, as in "`deploy.resources`". `file` has the service.
-std::vector<std::string> unfollowed_keys_of(const Yaml& service, const Yaml& file, bool has_image);
+std::vector<std::string> unfollowed_keys_of(const Yaml& service, const Yaml& file, ServiceUse use);
 
 }  // namespace bruit::application

@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <map>
 #include <stdexcept>
 
 #include "bruit/application/file/application_values.h"
 #include "bruit/application/init/shell_text.h"
 #include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -41,6 +44,16 @@ std::string ComposeValues::text_of(const Yaml& value, Interpolation::Marks marks
   }
 }
 
+// Compose takes these words of YAML 1.1 too.
+bool ComposeValues::truth_of(const Yaml& value) {
+  constexpr std::array yes{"true", "yes", "on", "y"};
+  constexpr std::array no{"false", "no", "off", "n", ""};
+  const std::string word = workbench::ascii_lower(workbench::trim(text_of(value)));
+  if (std::ranges::count(yes, word) > 0) return true;
+  if (std::ranges::count(no, word) == 0) fail_at_line(value.line, "expected true or false");
+  return false;
+}
+
 std::vector<const Yaml*> ComposeValues::items_of(const Yaml& value) {
   if (value.kind != Yaml::Kind::list && !value.is_null()) return {&value};
   std::vector<const Yaml*> items;
@@ -69,7 +82,7 @@ void ComposeValues::leave_out(const std::string& service, std::string_view what)
 ComposeMount ComposeValues::mount_of(const Yaml& volume) {
   std::string source = text_of(volume.kind == Yaml::Kind::map ? volume["source"] : volume);
   std::string target = text_of(volume["target"]);
-  const bool is_read_only = volume["read_only"].text == "true" || source.ends_with(":ro") ||
+  const bool is_read_only = truth_of(volume["read_only"]) || source.ends_with(":ro") ||
                             source.ends_with(",ro") || source.find(":ro,") < source.size();
   if (volume.kind != Yaml::Kind::map) {
     const std::size_t colon = source.find(':');
@@ -85,21 +98,39 @@ ComposeMount ComposeValues::mount_of(const Yaml& volume) {
     if (!relative.empty() && *relative.begin() != "..") source = "./" + relative.string();
   }
   const bool is_bind =
-      source.starts_with('.') || source.starts_with('/') || volume["type"].text == "bind";
+      source.starts_with('.') || source.starts_with('/') || text_of(volume["type"]) == "bind";
   if (source.size() > 1 && source.ends_with('/')) source.pop_back();
+  if (target.size() > 1 && target.ends_with('/')) target.pop_back();
   return {source, target, is_bind, is_read_only};
 }
 
 std::vector<ComposeMount> ComposeValues::mounts_of(const Yaml& service) {
-  std::vector<ComposeMount> mounts;
+  std::map<std::string, ComposeMount> by_target;
   for (const Yaml* const volume : items_of(service["volumes"])) {
-    ComposeMount mount = mount_of(*volume);
+    constexpr std::array types{"", "volume", "bind", "tmpfs"};
+    if (std::ranges::count(types, text_of((*volume)["type"])) == 0) continue;
+    const ComposeMount mount = mount_of(*volume);
+    by_target[mount.target] = mount;
+  }
+  std::vector<ComposeMount> mounts;
+  for (auto& [target, mount] : by_target) {
     // Without the image, such a volume would only hide the project's own packages.
     if (draft_.uses_images || mount.is_bind || !mount.target.ends_with("node_modules"))
       mounts.push_back(std::move(mount));
   }
-  std::ranges::sort(mounts, {}, &ComposeMount::target);
   return mounts;
+}
+
+// A name without a value also discards an earlier value. It is inherited from bruit's environment,
+// but not from .env, and not by an image. Compose's syntax cannot name a variable with a dot.
+void ComposeValues::inherit(const std::string& variable, Variables& variables) {
+  variables.erase(variable);
+  const std::optional<std::string> value = variables_.find(variable);
+  if (!value || (!draft_.uses_images && !variables_.dot_env().contains(variable))) return;
+  variables[variable] =
+      is_variable_of_shell(variable)
+          ? variables_.expand("${" + variable + "}", Interpolation::Marks::of_all)
+          : draft_.references.add({.variable = variable, .env_files = {".env"}, .value = *value});
 }
 
 void ComposeValues::read_environment(const std::string& name, const Yaml& service,
@@ -108,6 +139,7 @@ void ComposeValues::read_environment(const std::string& name, const Yaml& servic
   std::vector<std::string> files;
   for (const Yaml* const item : items_of(service["env_file"])) {
     const std::string path = text_of(item->kind == Yaml::Kind::map ? (*item)["path"] : *item);
+    if (std::ranges::count(files, path) > 0) continue;  // Compose keeps its first place.
     if (std::error_code ignored; std::filesystem::exists(draft_.directory / path, ignored)) {
       files.push_back(path);
     } else {
@@ -116,30 +148,24 @@ void ComposeValues::read_environment(const std::string& name, const Yaml& servic
     }
   }
   variables_.refer_to_env_files(files, variables);
-  // A name without a value is inherited from bruit's environment, but not from .env, and not by
-  // an image.
-  const auto inherit = [&](const std::string& variable) {
-    if (!draft_.uses_images && !variables_.dot_env().contains(variable)) return;
-    if (!variables_.find(variable) || why_variable_is_refused(variable, {})) return;
-    variables[variable] = variables_.expand("${" + variable + "}", marks);
-  };
   const Yaml& given = service["environment"];
   if (given.kind == Yaml::Kind::scalar) {
     fail_at_line(given.line, "expected a list or a map of variables. Write each as NAME: value");
   }
   for (const auto& [variable, value] : given.entries) {
-    value->is_null() ? inherit(variable) : void(variables[variable] = text_of(*value, marks));
+    value->is_null() ? inherit(variable, variables)
+                     : void(variables[variable] = text_of(*value, marks));
   }
   for (const Yaml::Ref& item : given.items) {
     const std::string text = text_of(*item, marks);
     const std::size_t sign = text.find('=');
     const std::string variable = draft_.references.resolved(text.substr(0, sign));
     if (variable.find('=') != std::string::npos) {
-      leave_out(name, fmt::format("the variable in line {}, whose name and value come from one "
-                                  "other variable",
-                                  item->line));
+      leave_out(name, fmt::format("the variable in line {} of {}, whose name and value come from "
+                                  "one other variable",
+                                  item->line.number, workbench::excerpt(item->line.file)));
     } else {
-      sign == std::string::npos ? inherit(variable)
+      sign == std::string::npos ? inherit(variable, variables)
                                 : void(variables[variable] = text.substr(sign + 1));
     }
   }
@@ -161,7 +187,7 @@ void ComposeValues::read_health_check(const Yaml& check, std::vector<std::string
   }
   if (!check["start_period"].is_null() || !check["retries"].is_null())
     draft_.may_start_slowly = true;
-  if (text_of(check["disable"]) == "true") words.clear();
+  if (truth_of(check["disable"])) words.clear();
 }
 
 }  // namespace bruit::application

@@ -12,7 +12,7 @@
 
 namespace bruit::application {
 
-// Its functions throw std::invalid_argument, whose text begins with "line N: ".
+// Its functions throw std::invalid_argument, whose text names the file and the line.
 class ComposeValues {
  public:
   // `draft` outlives the object.
@@ -21,11 +21,13 @@ class ComposeValues {
   // Only the commands and the variables of a service have marks. Its names, ports and paths define
   // the test, and so get the present values.
   std::string text_of(const Yaml& value, Interpolation::Marks marks = Interpolation::Marks::none);
+  // A null value is false.
+  bool truth_of(const Yaml& value);
   // A single value stands for a list of one.
   static std::vector<const Yaml*> items_of(const Yaml& value);
   // Compose splits a command as a shell does, but runs no shell.
   std::vector<std::string> words_of(const Yaml& value);
-  // A mount comes before those within it.
+  // A mount comes before those within it. Of two with one target, the later counts.
   std::vector<ComposeMount> mounts_of(const Yaml& service);
   void read_environment(const std::string& name, const Yaml& service, Variables& variables);
   // Without `test`, it keeps `words`, which are those of the Dockerfile.
@@ -40,6 +42,7 @@ class ComposeValues {
 
  private:
   ComposeMount mount_of(const Yaml& volume);
+  void inherit(const std::string& variable, Variables& variables);
 
   Interpolation variables_;
 };

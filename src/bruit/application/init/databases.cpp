@@ -103,7 +103,7 @@ void replace_postgresql(ImageUse& use) {
   use.service.command =
       fmt::format("{}{}{}\n", postgresql_user, postgresql_start, use.option_text());
   // The server accepts connections a moment before it serves them.
-  if (use.service.awaited_port && has_postgresql_program("pg_isready")) {
+  if (use.service.is_port_known && has_postgresql_program("pg_isready")) {
     use.service.health_check =
         fmt::format("{}\npg_isready -h localhost -U \"${{POSTGRES_USER:-postgres}}\" -d postgres\n",
                     postgresql_user.substr(0, postgresql_user.find('\n')));
@@ -192,8 +192,8 @@ void await_usual_port(const DatabaseImage& database, const std::vector<std::stri
     return option == "-p" || option.starts_with("port=") || option.starts_with("--port") ||
            option.ends_with(".conf");
   });
-  if (!may_move_port && !service.environment.contains("PGPORT"))
-    service.awaited_port = database.port;
+  service.is_port_known = !may_move_port && !service.environment.contains("PGPORT");
+  if (service.is_port_known) service.awaited_ports = {database.port};
 }
 
 // The images run their files in the order of the names.

@@ -13,6 +13,7 @@
 #include "bruit/application/file/application_values.h"
 #include "bruit/application/init/shell_text.h"
 #include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::application {
@@ -65,9 +66,10 @@ std::string toml_value(const std::string& text, const References& references,
         files.size() == 1 ? files.front() : fmt::format("[{}]", fmt::join(files, ", ")),
         reference.variable == variable ? "" : ", name = " + toml_string(reference.variable));
   }
-  if (!has_mark) return toml_string(text);
+  if (!has_mark && !is_like_key_of_service(variable)) return toml_string(text);
+  const bool splits = has_mark && parts.front().kind == TextPart::Kind::split_mark;
   return fmt::format("{{ expand = {}{} }}", toml_string(expression),
-                     parts.front().kind == TextPart::Kind::split_mark ? ", split = true" : "");
+                     splits ? ", split = true" : "");
 }
 
 // `commands` are those that run with the variables.
@@ -75,9 +77,20 @@ std::string toml_variables(std::string_view table, Variables variables, const st
                            const References& references) {
   variables.merge(references.needed_by(commands));
   std::string text = variables.empty() ? "" : fmt::format("\n[{}]\n", table);
-  for (const auto& [name, value] : variables)
-    text += fmt::format("{} = {}\n", name, toml_value(value, references, name));
+  for (const auto& [name, value] : variables) {
+    text += fmt::format("{} = {}\n", is_variable_of_shell(name) ? name : toml_string(name),
+                        toml_value(value, references, name));
+  }
   return text;
+}
+
+std::string toml_dependencies(const ServiceDraft& service) {
+  if (service.started_dependencies.empty()) return toml_list("depends-on", service.dependencies);
+  std::vector<std::string> conditions = service.dependencies;
+  for (std::string& each : conditions) {
+    each += service.started_dependencies.contains(each) ? " = \"started\"" : " = \"ready\"";
+  }
+  return fmt::format("depends-on = {{ {} }}\n", fmt::join(conditions, ", "));
 }
 
 std::string toml_volumes(const ServiceDraft& service) {
@@ -121,7 +134,7 @@ std::string toml_service(const ServiceDraft& service, const References& referenc
   text += service.image ? toml_image(service, references)
                         : fmt::format("command = {}\n", toml_command(service.command));
   if (service.is_job) text += "once = true\n";
-  text += toml_list("depends-on", service.dependencies);
+  text += toml_dependencies(service);
   if (!service.health_check.empty()) {
     text += fmt::format("healthcheck = {}\n", toml_command(service.health_check));
   }
@@ -145,14 +158,24 @@ std::string toml_service(const ServiceDraft& service, const References& referenc
                                references);
 }
 
+// A command of bash, which passes if one of the ports accepts a connection.
+std::string connection_to(const std::string& host, const std::vector<std::uint16_t>& ports) {
+  std::vector<std::string> attempts;
+  attempts.reserve(ports.size());
+  for (const std::uint16_t port : ports) {
+    attempts.push_back(fmt::format(": < /dev/tcp/{}/{}", host, port));
+  }
+  return ports.size() == 1 ? attempts.front() : fmt::format("({})", fmt::join(attempts, " || "));
+}
+
 // Of the programs that every machine has, only bash can open a connection. An image may lack it.
 std::string setup_of(const ApplicationDraft& draft) {
   std::vector<std::string> waits;
   for (const ServiceDraft& service : draft.services) {
-    for (std::uint32_t replica = 0; service.awaited_port && replica < service.replicas; ++replica) {
-      waits.push_back(fmt::format(": < /dev/tcp/{}{}/{}", service.name,
-                                  service.replicas > 1 ? std::to_string(replica) : "",
-                                  *service.awaited_port));
+    if (service.awaited_ports.empty()) continue;
+    for (std::uint32_t replica = 0; replica < service.replicas; ++replica) {
+      const std::string number = service.replicas > 1 ? std::to_string(replica) : "";
+      waits.push_back(connection_to(service.name + number, service.awaited_ports));
     }
   }
   return waits.empty() || draft.steps ? "sleep 1"
@@ -183,8 +206,16 @@ std::string text_of_volume(const workbench::VolumeMount& volume) {
   return fmt::format("{}:{}{}", source, volume.path, volume.is_read_only ? ":ro" : "");
 }
 
-std::string probe_of_port(std::uint16_t port) {
-  return fmt::format("bash -c ': < /dev/tcp/$BRUIT_NODE/{}'", port);
+std::string probe_of_ports(const std::vector<std::uint16_t>& ports) {
+  return fmt::format("bash -c '{}'", connection_to("$BRUIT_NODE", ports));
+}
+
+std::string text_of_ports(const std::vector<std::uint16_t>& ports) {
+  constexpr std::size_t shown_max = 10;
+  std::vector<std::string> numbers;
+  numbers.reserve(ports.size());
+  for (const std::uint16_t port : ports) numbers.push_back(std::to_string(port));
+  return workbench::enumerate(numbers, shown_max, "or");
 }
 
 bool is_installed(const std::string& program) {
@@ -196,12 +227,12 @@ bool is_installed(const std::string& program) {
   return false;
 }
 
-std::string with_variables(const Variables& variables, const std::string& command) {
-  if (variables.empty()) return command;
-  std::vector<std::string> words{"env"};
-  for (const auto& [name, value] : variables) words.push_back(fmt::format("{}={}", name, value));
-  words.insert(words.end(), {"sh", "-c", command});
-  return join_words(words);
+std::string with_variables(const Variables& variables, const std::vector<std::string>& words) {
+  if (variables.empty()) return join_words(words);
+  std::vector<std::string> all{"env"};
+  for (const auto& [name, value] : variables) all.push_back(fmt::format("{}={}", name, value));
+  all.insert(all.end(), words.begin(), words.end());
+  return join_words(all);
 }
 
 std::string ApplicationDraft::name_for(const std::string& wanted) {
@@ -232,13 +263,24 @@ std::string ApplicationDraft::name_for(const std::string& wanted) {
 
 void ApplicationDraft::drop_refused(Variables& variables, const std::string& whose) {
   std::erase_if(variables, [&](const auto& variable) {
-    const auto why = why_variable_is_refused(variable.first, variable.second);
+    const auto why = why_variable_is_refused(variable.first, variable.second, uses_images);
     if (!why) return false;
     left_out.push_back(fmt::format("{}: the variable {}, because it {}.", whose,
                                    workbench::excerpt(variable.first),
                                    why->substr(0, why->find(". "))));
     return true;
   });
+}
+
+// Compose merely maps a published port, so no program need listen there.
+void ApplicationDraft::list_awaited_ports() {
+  for (const ServiceDraft& service : services) {
+    if (steps || service.awaited_ports.empty() || service.is_port_known) continue;
+    guesses.push_back(
+        fmt::format("`setup` waits until {} accepts connections on port {}. If it does not listen "
+                    "there, remove that wait.",
+                    service.name, text_of_ports(service.awaited_ports)));
+  }
 }
 
 void ApplicationDraft::expect_programs_of(const std::string& command,
@@ -270,13 +312,22 @@ std::string guess_check(const ApplicationDraft& draft) {
   return {};
 }
 
-std::string to_toml(const ApplicationDraft& draft, const std::string& source) {
+std::string names_of_sources(const ApplicationDraft& draft) {
+  std::vector<std::string> names;
+  names.reserve(draft.sources.size());
+  for (const auto& file : draft.sources)
+    names.push_back(workbench::excerpt(file.filename().string()));
+  return workbench::enumerate(names);
+}
+
+std::string to_toml(const ApplicationDraft& draft) {
+  const std::string source = names_of_sources(draft);
   std::string check = draft.check;
   if (check.empty()) check = guess_check(draft);
   if (check.empty()) {
     check = "echo 'Name the command of your test as the check in bruit.toml.'; exit 1";
-  } else if (draft.check.empty()) {
-    check = with_variables(draft.environment_of_check, check);
+  } else if (draft.check.empty() && !draft.environment_of_check.empty()) {
+    check = with_variables(draft.environment_of_check, {"sh", "-c", check});
   }
   std::string text = fmt::format(
       "# This file describes the application for bruit: see docs/workbench/applications.md.\n"

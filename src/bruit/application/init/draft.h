@@ -23,11 +23,13 @@ struct ServiceDraft {
   std::vector<workbench::PortMapping> ports{};
   std::vector<std::string> aliases{};
   std::uint32_t replicas = 1;
-  bool restarts = false;                        // under Compose
-  std::optional<std::uint16_t> awaited_port{};  // `setup` waits until it accepts connections.
+  bool restarts = false;                       // under Compose
+  std::vector<std::uint16_t> awaited_ports{};  // `setup` waits until one accepts connections.
+  bool is_port_known = false;                  // That is the port of a database, and no guess.
   bool is_job = false;
   std::string health_check{};
-  std::vector<std::string> dependencies{};  // by their names in the draft
+  std::vector<std::string> dependencies{};       // by their names in the draft
+  std::set<std::string> started_dependencies{};  // Of those, it needs only the start of these.
   std::vector<workbench::VolumeMount> volumes{};
   // With an image, its keys take the place of `prepare`, `command` and `health_check`.
   std::optional<workbench::HostImage> image{};
@@ -35,7 +37,8 @@ struct ServiceDraft {
 };
 
 struct ApplicationDraft {
-  std::filesystem::path directory;  // of the project
+  std::filesystem::path directory;               // of the project
+  std::vector<std::filesystem::path> sources{};  // the files that it was made from
   bool uses_images = false;
   std::optional<ServiceDraft> steps{};  // their image and their volumes, if they have an image
   std::set<std::string> built_images{};
@@ -55,6 +58,8 @@ struct ApplicationDraft {
   std::string name_for(const std::string& wanted);
   // Removes the variables that an application file cannot have, and lists them.
   void drop_refused(Variables& variables, const std::string& whose);
+  // Lists the ports for which `setup` waits among the guesses. Call it when it has all services.
+  void list_awaited_ports();
   // Notes each program of a shell command that this machine lacks. `working_directory` is relative
   // to the project.
   void expect_programs_of(const std::string& command,
@@ -63,15 +68,19 @@ struct ApplicationDraft {
 
 // As the key `volumes` has it.
 std::string text_of_volume(const workbench::VolumeMount& volume);
-// The health check of a service that is ready when it accepts connections.
-std::string probe_of_port(std::uint16_t port);
+// The health check of a service that is ready when one of its ports accepts connections.
+std::string probe_of_ports(const std::vector<std::uint16_t>& ports);
+// As in "80 or 443".
+std::string text_of_ports(const std::vector<std::uint16_t>& ports);
 bool is_installed(const std::string& program);
-// The shell command with these variables set for it alone.
-std::string with_variables(const Variables& variables, const std::string& command);
+// The shell command that runs the words with these variables. No shell stands between the two,
+// because it might drop a variable with a dot in its name.
+std::string with_variables(const Variables& variables, const std::vector<std::string>& words);
 
 // The usual command that runs the tests of the project; empty if it has no known kind.
 std::string guess_check(const ApplicationDraft& draft);
-// `source` names the file from which the draft was made, and is empty for a template.
-std::string to_toml(const ApplicationDraft& draft, const std::string& source);
+// The names of its sources, fit to be shown. It is empty for a template.
+std::string names_of_sources(const ApplicationDraft& draft);
+std::string to_toml(const ApplicationDraft& draft);
 
 }  // namespace bruit::application

@@ -71,7 +71,7 @@ void add_process(const std::string& name, const std::string& command, Applicatio
   const auto fixed = names_port ? std::nullopt : port_in_command(command, name == "web");
   if (fixed && !is_published(draft, *fixed)) {
     service.ports = {{*fixed, *fixed}};
-    if (name == "web") service.awaited_port = fixed;
+    if (name == "web") service.awaited_ports = {*fixed};
   } else if (names_port || name == "web") {
     const auto chosen =
         draft.environment.contains("PORT")
@@ -81,7 +81,7 @@ void add_process(const std::string& name, const std::string& command, Applicatio
     while (is_published(draft, port)) port += process_port_step;
     service.environment["PORT"] = std::to_string(port);
     service.ports = {{port, port}};
-    if (names_port) service.awaited_port = port;
+    if (names_port) service.awaited_ports = {port};
   }
   draft.services.push_back(std::move(service));
 }
@@ -112,7 +112,7 @@ void await_release(ApplicationDraft& draft) {
 }  // namespace
 
 ApplicationDraft read_procfile(const std::filesystem::path& file) {
-  ApplicationDraft draft{.directory = file.parent_path()};
+  ApplicationDraft draft{.directory = file.parent_path(), .sources = {file}};
   if (Interpolation variables(draft); !variables.dot_env().empty()) {
     variables.refer_to_env_files({".env"}, draft.environment);
   }
@@ -142,6 +142,7 @@ ApplicationDraft read_procfile(const std::filesystem::path& file) {
     add_process(name, command, draft);
   }
   await_release(draft);
+  draft.list_awaited_ports();
   list_unreachable_servers(draft);
   return draft;
 }

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "bruit/application/file/application_values.h"
+
 namespace bruit::application {
 namespace {
 
@@ -40,9 +42,16 @@ std::string to_text(const TextPart& part) {
 
 // The prefix keeps the name apart from those of the service, whose values may be others.
 std::string References::add(const Reference& reference) {
-  std::string name = "INIT_" + reference.variable;
+  std::string base = "INIT_" + reference.variable;
+  std::ranges::replace_if(
+      base,
+      [](char c) {
+        return !is_variable_of_shell(std::string{'_', c});
+      },
+      '_');
+  std::string name = base;
   for (int number = 2; by_name_.try_emplace(name, reference).first->second != reference; ++number) {
-    name = fmt::format("INIT_{}_{}", reference.variable, number);
+    name = fmt::format("{}_{}", base, number);
   }
   return to_text({TextPart::Kind::mark, name});
 }

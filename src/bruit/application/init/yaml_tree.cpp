@@ -17,23 +17,31 @@
 namespace bruit::application {
 namespace {
 
-std::size_t line_of(const YAML::Mark& mark) {
-  return static_cast<std::size_t>(std::max(mark.line, 0)) + 1;
+Yaml::Tag tag_of(const std::string& text) {
+  if (text == "!reset") return Yaml::Tag::reset;
+  return text == "!override" ? Yaml::Tag::override : Yaml::Tag::none;
 }
 
 // yaml-cpp's own tree resolves no merge key, and has no limit for aliases.
 class TreeBuilder final : public YAML::EventHandler {
  public:
+  explicit TreeBuilder(std::string_view file)
+      : file_(file), root_(std::make_shared<const Yaml>(Yaml{.line = {file}})) {}
+
   Yaml::Ref root() const { return root_; }
+  YamlLine line_of(const YAML::Mark& mark) const {
+    return {file_, static_cast<std::size_t>(std::max(mark.line, 0)) + 1};
+  }
 
   void OnDocumentStart(const YAML::Mark& /*mark*/) override { anchors_.clear(); }
   void OnDocumentEnd() override {}
   void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     add({.line = line_of(mark)}, anchor);
   }
-  void OnScalar(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t anchor,
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& value) override {
     add({.kind = Yaml::Kind::scalar,
+         .tag = tag_of(tag),
          .line = line_of(mark),
          .text = value,
          .expanded_size = 1 + value.size()},
@@ -44,24 +52,24 @@ class TreeBuilder final : public YAML::EventHandler {
     if (value == anchors_.end()) fail_at_line(line_of(mark), "an alias lies within its own anchor");
     attach(value->second, line_of(mark));
   }
-  void OnSequenceStart(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t anchor,
+  void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value /*style*/) override {
-    open(Yaml::Kind::list, mark, anchor);
+    open(Yaml::Kind::list, tag_of(tag), mark, anchor);
   }
-  void OnMapStart(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t anchor,
+  void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value /*style*/) override {
-    open(Yaml::Kind::map, mark, anchor);
+    open(Yaml::Kind::map, tag_of(tag), mark, anchor);
   }
   void OnSequenceEnd() override { close(); }
   void OnMapEnd() override { close(); }
 
  private:
-  void open(Yaml::Kind kind, const YAML::Mark& mark, YAML::anchor_t anchor) {
+  void open(Yaml::Kind kind, Yaml::Tag tag, const YAML::Mark& mark, YAML::anchor_t anchor) {
     if (open_.size() == yaml_depth_max) {
       fail_at_line(line_of(mark), fmt::format("the file exceeds the limit of {} levels of nesting",
                                               yaml_depth_max));
     }
-    open_.emplace_back(Yaml{.kind = kind, .line = line_of(mark)}, anchor);
+    open_.emplace_back(Yaml{.kind = kind, .tag = tag, .line = line_of(mark)}, anchor);
   }
 
   void close() {
@@ -102,7 +110,7 @@ class TreeBuilder final : public YAML::EventHandler {
     attach(shared, shared->line);
   }
 
-  void attach(const Yaml::Ref& value, std::size_t line) {
+  void attach(const Yaml::Ref& value, YamlLine line) {
     if (open_.empty()) {
       if (!root_->is_null() && !value->is_null()) {
         fail_at_line(line, "a second document begins. Keep only one in the file");
@@ -119,18 +127,20 @@ class TreeBuilder final : public YAML::EventHandler {
                                    yaml_expanded_size_max));
   }
 
-  Yaml::Ref root_ = std::make_shared<const Yaml>();
+  std::string_view file_;
+  Yaml::Ref root_;
   std::vector<std::pair<Yaml, YAML::anchor_t>> open_;
   std::map<YAML::anchor_t, Yaml::Ref> anchors_;
 };
 
 // yaml-cpp may take such a line for a part of the value above it.
-void refuse_tabs_before_keys(std::string_view text) {
+void refuse_tabs_before_keys(std::string_view text, std::string_view file) {
   for (std::size_t number = 1; !text.empty(); ++number) {
     const std::string_view line = workbench::take_line(text);
     const std::size_t first = line.find_first_not_of(" \t");
     if (line.starts_with('\t') && first < line.size() && line[first] != '#') {
-      fail_at_line(number, "the line is indented with a tab, which YAML forbids. Use spaces");
+      fail_at_line({file, number},
+                   "the line is indented with a tab, which YAML forbids. Use spaces");
     }
   }
 }
@@ -144,23 +154,25 @@ const Yaml& Yaml::operator[](std::string_view key) const {
   return found == entries.end() ? none : *found->second;
 }
 
-void fail_at_line(std::size_t line, std::string_view what) {
-  throw std::invalid_argument(workbench::fit_to_show(fmt::format("line {}: {}", line, what)));
+void fail_at_line(YamlLine line, std::string_view what) {
+  throw std::invalid_argument(
+      fmt::format("{}{}{}", line.file, line.file.empty() ? "" : ": ",
+                  workbench::fit_to_show(fmt::format("line {}: {}", line.number, what))));
 }
 
 // After some errors, yaml-cpp reports empty documents without end.
-Yaml::Ref parse_yaml(const std::string& text) {
+Yaml::Ref parse_yaml(const std::string& text, std::string_view file) {
   constexpr int documents_max = 4;
-  refuse_tabs_before_keys(text);
+  refuse_tabs_before_keys(text, file);
   std::istringstream stream(text);
-  TreeBuilder builder;
+  TreeBuilder builder(file);
   try {
     YAML::Parser parser(stream);
     for (int documents = 0; parser.HandleNextDocument(builder);) {
-      if (++documents == documents_max) fail_at_line(1, "the file is not one YAML document");
+      if (++documents == documents_max) fail_at_line({file}, "the file is not one YAML document");
     }
   } catch (const YAML::Exception& error) {
-    fail_at_line(line_of(error.mark),
+    fail_at_line(builder.line_of(error.mark),
                  fmt::format("invalid YAML: {}. Check the indentation and the quotes", error.msg));
   }
   return builder.root();

@@ -16,12 +16,19 @@ inline constexpr std::size_t yaml_depth_max = 32;
 // The size counts each value and each byte of text, as often as aliases repeat them.
 inline constexpr std::size_t yaml_expanded_size_max = 1'000'000;
 
+struct YamlLine {
+  std::string_view file{};  // It may be empty.
+  std::size_t number = 1;
+};
+
 struct Yaml {
   enum class Kind : std::uint8_t { null, scalar, list, map };
+  enum class Tag : std::uint8_t { none, reset, override };  // Compose's !reset and !override
   using Ref = std::shared_ptr<const Yaml>;
 
   Kind kind = Kind::null;
-  std::size_t line = 0;  // from 1
+  Tag tag = Tag::none;
+  YamlLine line{};
   std::string text{};
   std::vector<Ref> items{};
   std::vector<std::pair<std::string, Ref>> entries{};  // in the order of the file
@@ -32,8 +39,8 @@ struct Yaml {
   bool is_null() const { return kind == Kind::null; }
 };
 
-// Throws std::invalid_argument, whose text begins with "line N: ".
-Yaml::Ref parse_yaml(const std::string& text);
-[[noreturn]] void fail_at_line(std::size_t line, std::string_view what);
+// Throws std::invalid_argument, whose text begins with "FILE: line N: ". `file` outlives the tree.
+Yaml::Ref parse_yaml(const std::string& text, std::string_view file = {});
+[[noreturn]] void fail_at_line(YamlLine line, std::string_view what);
 
 }  // namespace bruit::application

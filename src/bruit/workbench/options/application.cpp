@@ -14,9 +14,12 @@ std::string_view to_string(Step step) {
 
 HostImage::Words HostImage::command() const {
   Words words = entrypoint.value_or(Words());
+  if (words == Words{""}) words.clear();
   if (arguments) words.insert(words.end(), arguments->begin(), arguments->end());
   return words;
 }
+
+bool ServiceHost::is_container() const { return image && service != step_host_name; }
 
 Duration Application::time_to_recover() const {
   return std::accumulate(check_waits.begin(),

@@ -94,6 +94,13 @@ void read_member(int file, std::string name, const std::function<void(ArchiveRea
     name = clean_root_path(
         entry->hard_link.value_or(fmt::format("{}/../{}", name, entry->link_target)));
   }
+  if (name.starts_with("/blobs/")) {
+    throw std::runtime_error(fmt::format(
+        "the archive lacks {}, which its manifest names. With the containerd image store, Docker "
+        "can run an image whose layers it cannot save (github.com/moby/moby/issues/49473). Upgrade "
+        "Docker, remove the image, and pull or build it again. If you name a file, save that again",
+        workbench::excerpt(name.substr(1))));
+  }
   throw std::runtime_error(fmt::format("the archive has no {}. {}",
                                        workbench::excerpt(name.substr(name.empty() ? 0 : 1)),
                                        how_to_save));

@@ -44,13 +44,15 @@ std::string PacketSurvey::describe_refusal(const Route& route) const {
   if (from == to) {
     return fmt::format(
         "{} could not connect to port {} of its own host. Each service has a host of its own, so "
-        "connect to its name instead of localhost, or give that service ports = [{}].",
-        hosts_[from], port, port);
+        "connect to its name instead of localhost{}.",
+        hosts_[from].name, port,
+        hosts_[from].is_container() ? ""
+                                    : fmt::format(", or give that service ports = [{}]", port));
   }
   return fmt::format(
       "{} could not connect to port {} of {}. Check the port, and that the service listens on "
       "0.0.0.0 instead of localhost. Hosts reach each other only over IPv4.{}",
-      hosts_[from], port, hosts_[to],
+      hosts_[from].name, port, hosts_[to].name,
       has_loopback_addresses_ ? " If it refuses an address that begins with 127, add subnet = "
                                 "\"10.77.0.0/24\" to the file."
                               : "");
@@ -68,15 +70,17 @@ std::vector<std::string> PacketSurvey::hints() const {
     hints.push_back(fmt::format(
         "{} sent a DNS query to an address of its own host that has no name server. Use {}, as "
         "/etc/resolv.conf does.",
-        hosts_[host], sandbox::ip_text(sandbox::name_server_address.ip)));
+        hosts_[host].name, sandbox::ip_text(sandbox::name_server_address.ip)));
   }
   if (unknown_names_.empty()) return hints;
   const std::vector names(unknown_names_.begin(), unknown_names_.end());
+  std::vector<std::string> known(hosts_.size());
+  std::ranges::transform(hosts_, known.begin(), &ServiceHost::name);
   hints.insert(hints.begin(),
                fmt::format("The {} {} did not resolve. Only the hosts of the application have "
                            "names, and they are {}. `aliases` gives a service further ones.",
                            names.size() == 1 ? "name" : "names", enumerate(names),
-                           enumerate(hosts_, hosts_.size())));
+                           enumerate(known, known.size())));
   return hints;
 }
 

@@ -9,12 +9,14 @@
 #include <vector>
 
 #include "bruit/sandbox/virtual_network.h"
+#include "bruit/workbench/options/application.h"
 
 namespace bruit::workbench {
 
 class PacketSurvey {
  public:
-  explicit PacketSurvey(std::vector<std::string> hosts) : hosts_(std::move(hosts)) {}
+  // `hosts` outlives the object.
+  explicit PacketSurvey(const std::vector<ServiceHost>& hosts) : hosts_(hosts) {}
 
   void on_packet(const sandbox::WirePacket& packet);
   void on_unknown_name(std::string_view name);
@@ -30,7 +32,7 @@ class PacketSurvey {
 
   std::string describe_refusal(const Route& route) const;
 
-  std::vector<std::string> hosts_;
+  const std::vector<ServiceHost>& hosts_;
   std::set<Route> accepted_;
   std::set<Route> refused_;
   std::set<std::string> unknown_names_;

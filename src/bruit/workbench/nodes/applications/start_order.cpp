@@ -16,7 +16,7 @@ StartOrder::StartOrder(const Application& application)
   for (std::uint32_t host = 0; host < hosts_.size(); ++host) {
     const ServiceHost& each = application.hosts[host];
     if (!each.is_job && each.health_check.empty() && each.dependencies.empty()) {
-      hosts_[host].ready_at = {};
+      hosts_[host].started_at = hosts_[host].ready_at = {};
     }
   }
   update_starts();
@@ -24,16 +24,24 @@ StartOrder::StartOrder(const Application& application)
 
 void StartOrder::update_starts() {
   for (std::uint32_t host = 0; host < hosts_.size(); ++host) {
-    const std::vector<std::string>& awaited = application_.hosts[host].dependencies;
+    const ServiceHost& own = application_.hosts[host];
     core::Time start{};
     for (std::uint32_t other = step_host + 1; other < hosts_.size(); ++other) {
-      if (host != step_host && std::ranges::count(awaited, application_.hosts[other].service) == 0)
-        continue;
-      start = std::max(
-          start, is_ready(other) ? hosts_[other].ready_at + usual_start_time : core::Time::max());
+      const std::string& service = application_.hosts[other].service;
+      if (host != step_host && std::ranges::count(own.dependencies, service) == 0) continue;
+      const core::Time since = std::ranges::count(own.started_dependencies, service) > 0
+                                   ? hosts_[other].started_at
+                                   : hosts_[other].ready_at;
+      start = std::max(start, since == core::Time::max() ? since : since + usual_start_time);
     }
     hosts_[host].earliest_start = start;
   }
+}
+
+bool StartOrder::is_start_awaited(std::uint32_t host) const {
+  return std::ranges::any_of(application_.hosts, [&](const ServiceHost& other) {
+    return std::ranges::count(other.started_dependencies, application_.hosts[host].service) > 0;
+  });
 }
 
 std::vector<std::uint32_t> StartOrder::obstacles() const {
@@ -46,6 +54,10 @@ std::vector<std::uint32_t> StartOrder::obstacles() const {
 
 void StartOrder::on_start(std::uint32_t host, core::Time now) {
   const ServiceHost& service = application_.hosts[host];
+  if (hosts_[host].started_at == core::Time::max()) {
+    hosts_[host].started_at = now;
+    update_starts();
+  }
   if (is_ready(host) || service.is_job) return;
   if (service.health_check.empty()) return set_ready(host, now);
   hosts_[host].health_due = now + usual_start_time;

@@ -29,6 +29,8 @@ class StartOrder {
   // Time::max() while the host waits for another. `step_host` waits for all.
   core::Time earliest_start(std::uint32_t host) const { return hosts_[host].earliest_start; }
   bool is_ready(std::uint32_t host) const { return hosts_[host].ready_at != core::Time::max(); }
+  // Whether a host needs only the start of this one.
+  bool is_start_awaited(std::uint32_t host) const;
   // The hosts that are not ready, although they wait for no other.
   std::vector<std::uint32_t> obstacles() const;
 
@@ -49,8 +51,9 @@ class StartOrder {
 
  private:
   struct Readiness {
+    core::Time started_at = core::Time::max();  // for the first time; never after `ready_at`
     core::Time ready_at = core::Time::max();
-    core::Time earliest_start = core::Time::max();  // It follows from the others' `ready_at`.
+    core::Time earliest_start = core::Time::max();  // It follows from those times of the others.
     core::Time health_due = core::Time::max();
     bool is_checking = false;
     std::string check_output{};  // the end of that of the running check

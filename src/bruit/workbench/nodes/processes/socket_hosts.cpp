@@ -62,6 +62,7 @@ sandbox::NetworkOptions SocketHosts::network_options() {
   for (const ServiceHost& host : service_hosts_of(options_)) {
     const auto index = static_cast<std::uint32_t>(network.aliases.size());
     network.aliases.push_back(host.aliases);
+    if (host.is_container()) network.containers.push_back(index);
     for (const auto& [port, target] : host.ports) network.ports.push_back({port, index, target});
   }
   return network;
