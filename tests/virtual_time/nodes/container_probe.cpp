@@ -2,11 +2,15 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <grp.h>
+#include <sys/msg.h>
+#include <sys/sem.h>
+#include <sys/shm.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -73,11 +77,41 @@ void remove_while_listing(const char* path) {
   dprintf(1, "removed=%d empty=%d\n", count, rmdir(path) == 0);
 }
 
+// Unlike `mv`, it does not fall back to a copy.
+int show_result(int result) {
+  const char* const error = errno == EXDEV ? "EXDEV" : errno == EBUSY ? "EBUSY" : strerror(errno);
+  dprintf(1, "%s\n", result == 0 ? "ok" : error);
+  return 0;
+}
+
+// Apache gives its semaphore to the user of its workers.
+void give_objects_away() {
+  constexpr uid_t other = 33;
+  semid_ds semaphore{};
+  shmid_ds memory{};
+  msqid_ds queue{};
+  queue.msg_qbytes = 1024;
+  for (ipc_perm* const each : {&semaphore.sem_perm, &memory.shm_perm, &queue.msg_perm}) {
+    each->uid = each->gid = other;
+    each->mode = 0640;
+  }
+  const int set = semget(IPC_PRIVATE, 1, 0600);
+  show_result(semctl(set, 0, IPC_SET, &semaphore));
+  show_result(shmctl(shmget(IPC_PRIVATE, 1, 0600), IPC_SET, &memory));
+  show_result(msgctl(msgget(IPC_PRIVATE, 0600), IPC_SET, &queue));
+  semaphore = {};
+  semctl(set, 0, IPC_STAT, &semaphore);
+  dprintf(1, "%u %o\n", semaphore.sem_perm.uid, semaphore.sem_perm.mode);
+}
+
 }  // namespace
 
 int main(int count, char** words) {
   const auto is = [&](const char* name) { return count > 1 && strcmp(words[1], name) == 0; };
   if (is("exists")) return access(words[2], F_OK) != 0;
+  if (is("rename")) return show_result(rename(words[2], words[3]));
+  if (is("link")) return show_result(link(words[2], words[3]));
+  if (is("objects")) give_objects_away();
   if (is("settings")) show_settings(words[count - 1]);
   if (is("id-file")) keep_id_in_file();
   if (is("orphan")) adopt_orphan();

@@ -1,0 +1,3 @@
+services:
+  app: {image: "app:${TAG}", command: [run], environment: {A: base, B: base, C: base}}
+  db: {image: db, volumes: ["./data:/seed"]}
