@@ -294,6 +294,8 @@ CMD exit 1
                             ("services: {a: {command: x, scale: 51}}", "replicas from 0 to 50"),
                             ("services: {a: {command: x, depends_on: [b]}}", '"b", which is not a service'),
                             ("services: {a: {command: x, depends_on: [b]}, b: {links: [a]}}", "cycle a -> b -> a"),
+                            ("services: {a: {command: x, volumes: [{type: Bind}]}}", "not a type of a volume"),
+                            ("services: {a: {depends_on: {b: {condition: healthy}}}}", "the condition is unknown"),
                             ("a: 1\n---\nb: 1", "a second document"),
                             ("services: &a {b: *a}", "within its own anchor"), ("[" * 200_000, "32 levels of nesting"),
                             ("x-0: &a0 x\n" + doubling, "with its aliases expanded"),

@@ -55,6 +55,10 @@ void ComposeOrder::enable(const std::string& name, bool may_lack_services) {
     if (condition == "service_completed_successfully" || condition == "service_healthy") {
       (condition == "service_healthy" ? health_checks_ : one_shots_).insert(other);
       conditions_.emplace(name, other);
+    } else if (!condition.empty() && condition != "service_started") {
+      fail_at_line((*dependency)["condition"].line,
+                   "the condition is unknown. Write service_started, service_healthy or "
+                   "service_completed_successfully");
     }
     await(other);
   }

@@ -107,8 +107,16 @@ ComposeMount ComposeValues::mount_of(const Yaml& volume) {
 std::vector<ComposeMount> ComposeValues::mounts_of(const Yaml& service) {
   std::map<std::string, ComposeMount> by_target;
   for (const Yaml* const volume : items_of(service["volumes"])) {
-    constexpr std::array types{"", "volume", "bind", "tmpfs"};
-    if (std::ranges::count(types, text_of((*volume)["type"])) == 0) continue;
+    const std::string type = text_of((*volume)["type"]);
+    if (type == "image" || type == "npipe" || type == "cluster") {  // compose_keys.cpp lists it.
+      by_target.erase(text_of((*volume)["target"]));
+      continue;
+    }
+    if (!type.empty() && type != "volume" && type != "bind" && type != "tmpfs") {
+      fail_at_line((*volume)["type"].line,
+                   fmt::format("\"{}\" is not a type of a volume. Write volume, bind or tmpfs",
+                               workbench::excerpt(type)));
+    }
     const ComposeMount mount = mount_of(*volume);
     by_target[mount.target] = mount;
   }
