@@ -149,7 +149,7 @@ TEST_F(SweepCommandTest, FilesNameTheBuild) {
   const std::string build = version.substr(6, version.size() - 7);
   EXPECT_THAT(build, testing::MatchesRegex(R"([0-9.]+\+([0-9a-f]{7,}(\.modified)?|unknown))"));
   const Whole all = whole();
-  EXPECT_THAT(all.csv, AllOf(HasSubstr(",build,"), HasSubstr("," + build + ",")));
+  EXPECT_THAT(all.csv, AllOf(HasSubstr(",build\n"), HasSubstr("," + build + "\n")));
   EXPECT_THAT(all.json, HasSubstr("\"build\":\"" + build + "\""));
   const Finished sim =
       shell(program("bruit") + " sim --challenge 3a --seeds 0..1 --json sim.json --csv sim.csv");
@@ -169,7 +169,7 @@ TEST_F(SweepCommandTest, PartsOfAnotherBuildMergeUnderItsName) {
   const Finished merged = shell(sweep + " merge parts/* --json - --csv merged.csv");
   EXPECT_EQ(merged.code, 0) << merged.err;
   EXPECT_THAT(merged.out, HasSubstr(R"("build":"0.0.1+abcdef123456")"));
-  EXPECT_THAT(file("merged.csv"), HasSubstr(",0.0.1+abcdef123456,"));
+  EXPECT_THAT(file("merged.csv"), HasSubstr(",0.0.1+abcdef123456\n"));
 
   shell(sweep + grid + " --parts parts --shard 1/2");
   const Finished mixed = shell(sweep + " merge parts/*");
@@ -216,7 +216,7 @@ TEST_F(SweepCommandTest, DrawsWithGnuplot) {
   EXPECT_THAT(file("all.svg"), AllOf(HasSubstr("<svg"), HasSubstr("batched-tree"),
                                      HasSubstr("lower bound"), HasSubstr("</svg>")));
   EXPECT_EQ(shell(sweep + grid + " --plot all.png").code, 0);
-  EXPECT_EQ(file("all.png").substr(1, 3), "PNG");
+  EXPECT_EQ(shell("head -c 4 all.png | tail -c 3").out, "PNG");
 }
 
 TEST_F(SweepCommandTest, WithoutGnuplotSaysSoBeforeTheRuns) {

@@ -96,7 +96,7 @@ TEST(TestCommand, NamesANodeThatComputesWithoutEnd) {
                                 "--node-count", "1", "--rate", "100", "--time-limit", "5",
                                 "--concurrency", "4n", "-v", "--no-report", "--recovery", "4"});
   const Finished finished = command.finish();
-  EXPECT_EQ(finished.code, 0) << finished.err;
+  EXPECT_EQ(finished.code, 2) << finished.err;
   EXPECT_THAT(finished.err + finished.out,
               HasSubstr("it is using the CPU. Check for an infinite loop"));
 }

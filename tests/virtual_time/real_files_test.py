@@ -234,9 +234,9 @@ class Defaults(RealCase):
                           for node in ("n0", "n1")], ["n0\n", "n1\n"])
 
     def test_a_wiped_server_starts_without_its_private_files(self):
-        self.put("faults.txt", "1s kill n0\n1s restart n0\n2s kill n0\n2s wipe n0\n2s restart n0\n")
-        self.run_test(*self.server_flags("echo start >> log; echo starts: $(wc -l < log); sync"),
-                      "--schedule", "faults.txt")
+        self.put("faults.txt", "scenario 2\n1s kill n0\n1s restart n0\n2s kill n0\n2s wipe n0\n2s restart n0\n")
+        self.run_test("--schedule", "faults.txt", "--time-limit", 3,
+                      *self.server_flags("echo start >> log; echo starts: $(wc -l < log); sync"))
         log = "".join(path.read_text() for path in (self.directory / "store/latest").rglob("n0*.log"))
         self.assertEqual(re.findall(r"starts: (\d)", log), ["1", "2", "1"])
 

@@ -112,7 +112,7 @@ TEST(SweepGrid, LeavesAFlagOutWhereItsOtherHalfIsMissing) {
               ElementsAre(Values{"rounds", "none", ""}, Values{"rounds", "partition+kill", "one"},
                           Values{"rounds", "partition+kill", "majority"}));
   EXPECT_TRUE(shapes.points[1].options.test.nemesis_kill);
-  EXPECT_THAT(values(grid({"--region-latency", "50,100"})), ElementsAre(Values{"rounds", ""}));
+  EXPECT_THAT(refusal({"--region-latency", "50,100"}), HasSubstr("Add --regions"));
 }
 
 TEST(SweepGrid, TakesTheBudgetOfAChallenge) {

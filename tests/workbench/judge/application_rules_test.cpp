@@ -188,11 +188,10 @@ TEST(ApplicationSteps, WhatBecameOfThePrivateFilesIsNoted) {
 
 TEST(ServiceExits, AnUnexpectedOneIsAWarningOrAViolation) {
   for (const auto& [keys, fails_on, severity] :
-       {std::tuple("", "storm", Severity::warning),
-        {"", "service-exit", Severity::violation},
-        {"service-exit = 'fail'", "storm", Severity::violation},
-        {"version = 2", "storm", Severity::violation},
-        {"version = 2\nservice-exit = 'warn'", "storm", Severity::warning}}) {
+       {std::tuple("", "storm", Severity::violation),
+        {"version = 1", "storm", Severity::violation},
+        {"service-exit = 'warn'", "storm", Severity::warning},
+        {"service-exit = 'warn'", "service-exit", Severity::violation}}) {
     Judged test{.keys = keys, .policy = {.fails_on = {fails_on}}};
     test.add_exit(api, failed(3s, "error: no socket"));
     EXPECT_THAT(test.all(severity)["service-exit"],
@@ -237,9 +236,9 @@ TEST(ServiceExits, OneWithStatusZeroCountsOnlyAfterAFault) {
 }
 
 TEST(ServiceExits, AServiceThatNeverStartsAgainIsDeadDespiteRestart) {
-  for (const auto& [keys, severity] : {std::pair("version = 2", Severity::violation),
-                                       {"", Severity::warning},
-                                       {"version = 2\ndead-service = 'warn'", Severity::warning}}) {
+  for (const auto& [keys, severity] : {std::pair("", Severity::violation),
+                                       {"version = 1", Severity::violation},
+                                       {"dead-service = 'warn'", Severity::warning}}) {
     Judged test{
         .keys = keys, .api_keys = ", restart = true", .faults = "0.5s kill api\n2s restart api\n"};
     test.add_exit(api, failed(70s, "corrupt state")).dead_since = Time(2s);
