@@ -12,7 +12,7 @@
 #include "bruit/cli/output/search/hunt_report.h"
 #include "bruit/workbench/hunt/draw_case.h"
 #include "bruit/workbench/hunt/smaller_cases.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "cli/bruit_command.h"
 
 namespace bruit::cli::hunt_findings_test {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "cli/bruit_command.h"
 #include "verdicts/virtual_time.h"
 

@@ -40,7 +40,7 @@
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/history/results_text.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/report/report.h"
 #include "bruit/workbench/runs/test_run.h"
 

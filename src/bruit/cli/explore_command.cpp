@@ -39,7 +39,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/explore.h"
 #include "bruit/workbench/simulator/time_needed.h"
 

@@ -9,7 +9,7 @@
 #include "bruit/cli/reference_nodes.h"
 #include "bruit/node_program/node_main.h"
 #include "bruit/node_program/node_program.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {
 namespace {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli::test_flags_test {
 namespace {

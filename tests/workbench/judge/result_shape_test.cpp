@@ -8,7 +8,7 @@
 #include "bruit/workbench/engine/virtual_time.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/judge/results.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation.h"
 #include "workbench/golden_runs.h"
 

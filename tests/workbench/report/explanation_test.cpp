@@ -10,7 +10,7 @@
 #include <string>
 
 #include "bruit/workbench/check/set/set_full.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/report/explanation_text.h"
 #include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"

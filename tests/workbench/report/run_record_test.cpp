@@ -9,7 +9,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
 #include "bruit/workbench/report/read_run.h"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "bruit/workbench/faults/fault_generator.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/explore.h"
 #include "bruit/workbench/simulator/simulation.h"
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <tuple>
 
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench::rounds_faults_test {

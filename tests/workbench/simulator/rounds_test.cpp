@@ -10,7 +10,7 @@
 #include "bruit/workbench/engine/virtual_time.h"
 #include "bruit/workbench/judge/net.h"
 #include "bruit/workbench/network/latency_replay.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench::rounds_test {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "bruit/workbench/faults/fault_generator.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation_batch.h"
 
 namespace bruit::workbench::shipped_nodes_test {

@@ -10,7 +10,7 @@
 
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "workbench/simulator/plain_strategy.h"
 
 namespace bruit::workbench::shrink_test {

@@ -13,7 +13,7 @@
 #include "bruit/core/make_strategy.h"
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation_batch.h"
 #include "workbench/simulator/plain_strategy.h"
 

@@ -10,7 +10,7 @@
 #include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/engine/virtual_time.h"
 #include "bruit/workbench/judge/results.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench::virtual_challenges_test {

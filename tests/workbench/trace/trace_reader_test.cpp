@@ -14,7 +14,7 @@
 
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/compressed_output.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
 

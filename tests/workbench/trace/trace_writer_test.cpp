@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench::trace_writer_test {

@@ -8,7 +8,7 @@
 
 #include "bruit/cli/flags/idle_test_flags.h"
 #include "bruit/flag_parsers/read_number.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {
 namespace {

@@ -14,7 +14,7 @@
 #include "bruit/core/make_strategy.h"
 #include "bruit/terminal/hints.h"
 #include "bruit/workbench/basics/shell_word.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {
 namespace {

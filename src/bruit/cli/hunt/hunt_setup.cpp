@@ -36,7 +36,7 @@
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/findings/case_flags.h"
 #include "bruit/workbench/judge/judge.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/runs/process_jobs.h"
 #include "bruit/workbench/runs/shims.h"
 #include "bruit/workbench/runs/strategy_jobs.h"

@@ -31,6 +31,7 @@ add_executable(bruit ${core} ${rooms} ${invariants}
   "${source}/workbench/check/set/set_reasons.cpp" "${source}/workbench/check/set/mistaken_kind.cpp"
   "${source}/workbench/check/objects/echo.cpp" "${source}/workbench/check/objects/unique_ids.cpp"
   "${source}/workbench/warnings/programs/client_calls.cpp"
+  "${source}/workbench/workloads/challenge.cpp"
   "${source}/workbench/workloads/broadcast.cpp" "${source}/workbench/workloads/workload_rules.cpp")
 set_target_properties(bruit PROPERTIES SUFFIX .wasm UNITY_BUILD ON)
 include("${source}/../../cmake/BruitUnite.cmake")

@@ -10,7 +10,7 @@
 #include "bruit/workbench/basics/match.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/faults/fault_kinds.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench {
 namespace {

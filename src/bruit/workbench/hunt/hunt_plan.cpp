@@ -2,7 +2,7 @@
 
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/has_fault.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench {
 

@@ -9,7 +9,7 @@
 #include "bruit/workbench/faults/smaller_scenario.h"
 #include "bruit/workbench/hunt/shorter_cases.h"
 #include "bruit/workbench/hunt/tidy_case.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "bruit/workbench/check/validity.h"
 #include "bruit/workbench/judge/results.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench {
 

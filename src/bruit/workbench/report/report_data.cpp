@@ -10,7 +10,7 @@
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/history/edn_json.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/report/diagnosis_data.h"
 #include "bruit/workbench/report/failure_data.h"
 #include "bruit/workbench/report/fault_bands.h"

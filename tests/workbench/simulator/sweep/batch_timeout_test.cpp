@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/sweep/line_fit.h"
 #include "bruit/workbench/simulator/sweep/sweep.h"
 

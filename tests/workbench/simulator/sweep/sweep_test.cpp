@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::sweep_test {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::series_test {
 namespace {

@@ -1,4 +1,4 @@
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 #include <gtest/gtest.h>
 
