@@ -7,11 +7,11 @@
 #include <string>
 #include <variant>
 
+#include "bruit/workbench/basics/workload.h"
 #include "bruit/workbench/check/table.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/results_text.h"
 #include "bruit/workbench/judge/results.h"
-#include "bruit/workbench/options/options.h"
 #include "fuzz/require.h"
 
 using namespace bruit::workbench;

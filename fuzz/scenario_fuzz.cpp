@@ -32,27 +32,27 @@ void make_requests(const Scenario& scenario, const TestOptions& test) {
 
 void read_as(Workload workload, std::string_view text) {
   SimulationOptions options;
-  options.test.workload = workload;
-  options.test.concurrency = 10;
-  options.test.nodes = numbered_nodes(5);
-  options.test.time_limit = std::chrono::seconds(20);
-  options.test.rate = 1;
-  const ScenarioBounds bounds{.nodes = options.test.nodes,
-                              .clients = options.test.concurrency,
-                              .time_limit = options.test.time_limit,
+  options.test.load.workload = workload;
+  options.test.load.concurrency = 10;
+  options.test.load.nodes = numbered_nodes(5);
+  options.test.load.time_limit = std::chrono::seconds(20);
+  options.test.load.rate = 1;
+  const ScenarioBounds bounds{.nodes = options.test.load.nodes,
+                              .clients = options.test.load.concurrency,
+                              .time_limit = options.test.load.time_limit,
                               .workload = workload};
   try {
     const Scenario scenario = parse_scenario(text, bounds);
     for (const auto& [at, fault] : scenario.faults) require(fits(fault, 5));
-    require(parse_scenario(to_text(scenario, options.test.nodes), bounds) == scenario);
+    require(parse_scenario(to_text(scenario, options.test.load.nodes), bounds) == scenario);
     make_requests(scenario, options.test);
     if (workload != Workload::broadcast || !is_small(scenario)) return;
     if (needs_open_cluster(scenario)) {
-      options.test.journal_sync = std::chrono::milliseconds(2);
+      options.test.environment.journal_sync = std::chrono::milliseconds(2);
     } else {
       options.strategy.kind = bruit::core::StrategyKind::flood;
     }
-    options.test.scenario = std::make_shared<const Scenario>(scenario);
+    options.test.faults.scenario = std::make_shared<const Scenario>(scenario);
     require(!simulate(options).early_end.has_value());
   } catch (const ScenarioError& error) {
     const std::string_view what = error.what();

@@ -27,9 +27,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
 
   TestOptions options;
-  options.concurrency = 10;
+  options.load.concurrency = 10;
   for (const auto& name : workload_list()) {
-    options.workload = *parse_workload(name);
+    options.load.workload = *parse_workload(name);
     ElementTable elements;
     const auto rules = make_workload(options, elements);
     Random random(1, 1);

@@ -30,14 +30,15 @@ bool is_partition(const workbench::TimedFault& timed) {
 }
 
 void expect_within(const HuntCase& test, const workbench::TestOptions& challenge) {
-  EXPECT_EQ(test.workload, challenge.workload);
-  EXPECT_EQ(test.nodes, challenge.nodes.size());
-  EXPECT_LE(test.clients, challenge.concurrency);
-  EXPECT_GE(test.latency, challenge.latency);
-  EXPECT_LE(test.latency, std::max<workbench::Duration>(challenge.latency, milliseconds(50)));
+  EXPECT_EQ(test.workload, challenge.load.workload);
+  EXPECT_EQ(test.nodes, challenge.load.nodes.size());
+  EXPECT_LE(test.clients, challenge.load.concurrency);
+  EXPECT_GE(test.latency, challenge.environment.latency);
+  EXPECT_LE(test.latency,
+            std::max<workbench::Duration>(challenge.environment.latency, milliseconds(50)));
   const auto& faults = test.scenario.faults;
   EXPECT_TRUE(std::all_of(faults.begin(), faults.end(), is_partition));
-  EXPECT_TRUE(challenge.partition || faults.empty());
+  EXPECT_TRUE(challenge.faults.has(workbench::FaultKind::partition) || faults.empty());
 }
 
 TEST(HuntFindings, TestsOfAChallengeStayWithinItWhenGeneratedAndShrunk) {
@@ -55,7 +56,7 @@ TEST(HuntFindings, TestsOfAChallengeStayWithinItWhenGeneratedAndShrunk) {
         expect_within(smaller, challenge);
       }
     }
-    EXPECT_EQ(has_faults, challenge.partition);
+    EXPECT_EQ(has_faults, challenge.faults.has(workbench::FaultKind::partition));
   }
 }
 

@@ -77,8 +77,8 @@ TEST(StoreSize, EstimateIsCloseToTheWrittenHistory) {
                                 "--no-report", "--no-trace"});
   ASSERT_EQ(command.finish().code, 0);
   workbench::TestOptions options;
-  options.rate = 100;
-  options.time_limit = std::chrono::seconds(15);
+  options.load.rate = 100;
+  options.load.time_limit = std::chrono::seconds(15);
   const auto written =
       static_cast<double>(command.file("history.edn").size() + command.file("history.txt").size());
   EXPECT_NEAR(workbench::estimate_store_size(options).history_bytes, written, written / 4);

@@ -18,15 +18,15 @@ class ReferenceNode : public testing::TestWithParam<std::string> {};
 
 TEST_P(ReferenceNode, PassesTheWorkloadOfItsChallenge) {
   const workbench::TestOptions& options = workbench::find_in_series(GetParam())->options;
-  const std::string nodes = options.nodes.size() == 1 ? "1" : "2";
-  std::vector<std::string> flags{"-w",           std::string(to_string(options.workload)),
+  const std::string nodes = options.load.nodes.size() == 1 ? "1" : "2";
+  std::vector<std::string> flags{"-w",           std::string(to_string(options.load.workload)),
                                  "--node-count", nodes,
                                  "--time-limit", "1",
                                  "--rate",       "50"};
-  if (workbench::has_transactions(options.workload)) {
-    flags.insert(flags.end(), {"--consistency-models", options.consistency_models});
+  if (workbench::has_transactions(options.load.workload)) {
+    flags.insert(flags.end(), {"--consistency-models", options.policy.consistency_models});
   }
-  if (options.workload == workbench::Workload::broadcast) {
+  if (options.load.workload == workbench::Workload::broadcast) {
     flags.insert(flags.end(), {"--recovery", "3"});
   }
   flags.insert(flags.end(),

@@ -32,8 +32,8 @@ bool finds_it() {
     ExploreOptions options;
     options.simulation.strategy.rounds.budget = {.worst = milliseconds(600),
                                                  .median = milliseconds(400)};
-    options.simulation.test.nodes = numbered_nodes(search.nodes);
-    options.simulation.test.latency = milliseconds(100);
+    options.simulation.test.load.nodes = numbered_nodes(search.nodes);
+    options.simulation.test.environment.latency = milliseconds(100);
     options.kinds = {{search.kinds, search.deviations}};
     options.deviations = search.deviations;
     options.jobs = 2;

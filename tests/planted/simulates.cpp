@@ -8,6 +8,7 @@
 #include <string>
 
 #include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench {
@@ -15,13 +16,15 @@ namespace {
 
 bool finds_it() {
   SimulationOptions options;
-  options.test.nodes = numbered_nodes(3);
-  options.test.concurrency = 3;
-  options.test.latency = std::chrono::milliseconds(20);
-  options.test.time_limit = std::chrono::seconds(20);
-  options.test.nemesis_interval = std::chrono::seconds(4);
-  options.test.faults = all_faults();
-  options.test.keys = options.test.partition = options.test.random_options = true;
+  options.test.load.nodes = numbered_nodes(3);
+  options.test.load.concurrency = 3;
+  options.test.environment.latency = std::chrono::milliseconds(20);
+  options.test.load.time_limit = std::chrono::seconds(20);
+  options.test.faults.interval = std::chrono::seconds(4);
+  options.test.faults.kinds.merge(all_faults());
+  options.test.load.keys = true;
+  select_fault(FaultKind::partition, options.test.faults);
+  options.test.environment.random_options = true;
   for (options.test.seed = 0; options.test.seed < 1000; ++options.test.seed) {
     const SimulationResult result = simulate(options);
     for (const Violation& violation : result.invariants.told) {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "cli/bruit_command.h"
 #include "places.h"
 

@@ -30,9 +30,9 @@ std::string refusal(const std::string& request) {
 
 TEST(LiveRequest, WithoutMembersIsChallenge3d) {
   const auto options = parse_live_request("{}");
-  EXPECT_EQ(options.test.nodes.size(), 25U);
-  EXPECT_EQ(options.test.rate, 100);
-  EXPECT_EQ(options.test.latency, std::chrono::milliseconds(100));
+  EXPECT_EQ(options.test.load.nodes.size(), 25U);
+  EXPECT_EQ(options.test.load.rate, 100);
+  EXPECT_EQ(options.test.environment.latency, std::chrono::milliseconds(100));
   EXPECT_EQ(options.strategy.kind, core::StrategyKind::rounds);
   EXPECT_EQ(options.strategy.rounds.budget.worst, std::chrono::milliseconds(600));
 }
@@ -56,7 +56,7 @@ TEST(LiveRequest, IsRefusedWithTheMemberAndWhatWasExpected) {
 }
 
 TEST(LiveRequest, WithoutATimeHasAsMuchAsItsRateAllows) {
-  EXPECT_EQ(parse_live_request(R"({"rate": 2000})").test.time_limit, std::chrono::seconds(10));
+  EXPECT_EQ(parse_live_request(R"({"rate": 2000})").test.load.time_limit, std::chrono::seconds(10));
 }
 
 TEST(LiveRun, IsTheSimulationThatItSeems) {

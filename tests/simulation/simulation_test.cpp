@@ -535,6 +535,9 @@ TEST(Simulation, RefusesWhatMakesNoSenseInWordsForPeople) {
   EXPECT_THAT(why_of([](auto& odd) { odd.fault_interval = 0s; }), HasSubstr("1 ms to"));
   EXPECT_THAT(why_of([](auto& odd) { odd.latency = -1ms; }), HasSubstr("latency"));
   EXPECT_THAT(why_of([](auto& odd) { odd.faults.loss = 5; }), HasSubstr("faults.loss is a prob"));
+  EXPECT_THAT(why_of([](auto& odd) { odd.faults.more = {"congestoin"}; }),
+              HasSubstr("\"congestoin\" is not a valid fault"));
+  EXPECT_EQ(why_of([](auto& odd) { odd.faults.more = {"congestion"}; }), "");
   EXPECT_THAT(why_of([](auto& odd) { odd.rate = INFINITY; }), HasSubstr("a billion operations"));
   EXPECT_THAT(why_of([](auto& odd) { odd.time_limit = Duration::max(); }), HasSubstr("1 year"));
   EXPECT_THAT(why_of([](auto& odd) { odd.keys = 0; }), HasSubstr("0 keys; expected 1 to 50"));

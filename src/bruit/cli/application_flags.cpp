@@ -163,36 +163,38 @@ void expect_only_flags_of_applications(const CLI::App& command,
 
 void apply_application(std::shared_ptr<const workbench::Application> application,
                        const CLI::App& command, workbench::TestOptions& test) {
-  test.workload = workbench::Workload::application;
-  test.nodes = application->host_names();
-  test.concurrency = 1;
-  test.time_limit = workbench::application_time_max;  // It bounds the times of a schedule.
-  test.network = workbench::NetworkModel::ideal;
-  test.virtual_time = test.sockets = true;
-  if (command.count("--latency") == 0) test.latency = workbench::application_latency;
-  test.date = application->date.value_or(workbench::next_whole_hour());
-  test.application = std::move(application);
+  test.load.workload = workbench::Workload::application;
+  test.load.nodes = application->host_names();
+  test.load.concurrency = 1;
+  test.load.time_limit = workbench::application_time_max;  // It bounds the times of a schedule.
+  test.environment.network = workbench::NetworkModel::ideal;
+  test.environment.virtual_time = test.environment.sockets = true;
+  if (command.count("--latency") == 0) test.environment.latency = workbench::application_latency;
+  test.environment.date = application->date.value_or(workbench::next_whole_hour());
+  test.environment.application = std::move(application);
 }
 
 void finish_application_test(workbench::TestOptions& test) {
-  if (test.subnet.empty()) test.subnet = test.application->rules.subnet;
+  if (test.environment.subnet.empty())
+    test.environment.subnet = test.environment.application->rules.subnet;
   const workbench::Scenario none;
-  const workbench::Scenario& scenario = test.scenario ? *test.scenario : none;
+  const workbench::Scenario& scenario = test.faults.scenario ? *test.faults.scenario : none;
   if (scenario.operations) {
     throw CLI::ValidationError("--schedule",
                                "an application has no clients. Remove the line `client none`");
   }
   for (const workbench::TimedFault& timed : scenario.faults) {
-    if (test.application->is_command() && needs_sockets(step_of(timed.fault).kind)) {
-      throw CLI::ValidationError(
-          "--schedule",
-          fmt::format("`{}` needs an application with services", to_text(timed.fault, test.nodes)));
+    if (test.environment.application->is_command() && needs_sockets(step_of(timed.fault).kind)) {
+      throw CLI::ValidationError("--schedule",
+                                 fmt::format("`{}` needs an application with services",
+                                             to_text(timed.fault, test.load.nodes)));
     }
     if (node_of(timed.fault) != workbench::step_host) continue;
-    if (const std::string_view why = why_steps_are_spared(*test.application, timed); !why.empty()) {
+    if (const std::string_view why = why_steps_are_spared(*test.environment.application, timed);
+        !why.empty()) {
       throw CLI::ValidationError(
           "--schedule", fmt::format("`{}` targets the host on which the load and the check run. {}",
-                                    to_text(timed.fault, test.nodes), why));
+                                    to_text(timed.fault, test.load.nodes), why));
     }
   }
   workbench::settle_application_test(test);

@@ -40,9 +40,9 @@
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/history/results_text.h"
-#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/report/report.h"
 #include "bruit/workbench/runs/test_run.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {
 namespace {
@@ -52,10 +52,9 @@ using workbench::Limits;
 using workbench::TestRun;
 using workbench::with_limit;
 
-bool adds_faults(const workbench::TestOptions& options, const Challenge& challenge) {
+bool adds_faults(const workbench::FaultOptions& faults, const Challenge& challenge) {
   return std::ranges::any_of(workbench::fault_rows(), [&](const workbench::FaultRow& row) {
-    return is_selected_by_either_flag(row, options) &&
-           !is_selected_by_either_flag(row, challenge.options);
+    return faults.has(row.kind) && !challenge.options.faults.has(row.kind);
   });
 }
 
@@ -102,16 +101,18 @@ void print_table(const std::vector<Outcome>& outcomes, std::FILE* out) {
   for (const auto& outcome : outcomes) {
     const auto& headline = outcome.run.headline;
     const Limits limits = outcome.has_added_faults ? Limits{} : outcome.challenge->limits;
-    const bool has_values = outcome.challenge->options.workload == workbench::Workload::broadcast;
-    table.add({std::string(outcome.challenge->name),
-               fmt::format("{}", outcome.challenge->options.nodes.size()),
-               valid_text(headline.validity), has_values ? fmt::format("{}", headline.lost) : "-",
-               cell_with_limit(headline.server_messages_per_operation, limits.messages_per_operation),
-               cell_with_limit(headline.all_messages_per_operation, limits.messages_per_operation),
-               cell_with_limit(headline.median_stable_latency, limits.median_stable_latency),
-               cell_with_limit(headline.worst_stable_latency, limits.worst_stable_latency),
-               outcome.verdict()},
-              tone_of(outcome.status()));
+    const bool has_values =
+        outcome.challenge->options.load.workload == workbench::Workload::broadcast;
+    table.add(
+        {std::string(outcome.challenge->name),
+         fmt::format("{}", outcome.challenge->options.load.nodes.size()),
+         valid_text(headline.validity), has_values ? fmt::format("{}", headline.lost) : "-",
+         cell_with_limit(headline.server_messages_per_operation, limits.messages_per_operation),
+         cell_with_limit(headline.all_messages_per_operation, limits.messages_per_operation),
+         cell_with_limit(headline.median_stable_latency, limits.median_stable_latency),
+         cell_with_limit(headline.worst_stable_latency, limits.worst_stable_latency),
+         outcome.verdict()},
+        tone_of(outcome.status()));
   }
   workbench::say_to(out, "\n{}\n", table.text(terminal::screen_of(out)));
   if (std::ranges::any_of(outcomes, &Outcome::has_added_faults)) {
@@ -200,12 +201,13 @@ struct ChallengeCommand {
   workbench::SimulationOptions options_of(const Challenge& challenge) const {
     workbench::SimulationOptions options{.test = flags.options(challenge.options), .strategy = {}};
     // Otherwise `--nemesis none` would let a node pass 3c without a partition.
-    if (challenge.options.partition) options.test.partition = true;
+    if (challenge.options.faults.has(workbench::FaultKind::partition))
+      select_fault(workbench::FaultKind::partition, options.test.faults);
     if (simulate) options = simulation_of(challenge, options.test);
     const auto nodes = simulate ? FaultFlags::Nodes::strategies : FaultFlags::Nodes::programs;
     faults.apply_to(options.test, nodes);
     if (simulate && workbench::is_open_cluster(options.test)) check_open_cluster(options);
-    if (options.test.virtual_time && command->count("--virtual-time") == 0) {
+    if (options.test.environment.virtual_time && command->count("--virtual-time") == 0) {
       require_virtual_time("--nemesis");
     }
     for (const IdleFlag& flag : idle_test_flags(*command, options.test, nodes)) {
@@ -217,8 +219,9 @@ struct ChallengeCommand {
 
   TestRun run_one(const Challenge& challenge, const workbench::SimulationOptions& options) const {
     // The verdict and the report look up the limits by this name, and find none for the longer one.
-    const std::string recorded_name = fmt::format(
-        "{}{}", challenge.name, adds_faults(options.test, challenge) ? " with added faults" : "");
+    const std::string recorded_name =
+        fmt::format("{}{}", challenge.name,
+                    adds_faults(options.test.faults, challenge) ? " with added faults" : "");
     workbench::Recording with_name = recording;
     with_name.challenge = recorded_name;
     if (simulate) {
@@ -248,7 +251,7 @@ struct ChallengeCommand {
     }
     if (!program.empty()) return {program, std::move(words)};
     // Only the broadcast nodes take flags.
-    if (challenge.options.workload != workbench::Workload::broadcast) words.clear();
+    if (challenge.options.load.workload != workbench::Workload::broadcast) words.clear();
     const std::string_view number = challenge.name.substr(0, challenge.name.find(' '));
     words.insert(words.begin(), {"node", "--challenge", std::string(number)});
     return {platform::executable_path(), std::move(words)};
@@ -269,7 +272,7 @@ struct ChallengeCommand {
     const std::vector<const Challenge*> chosen = workbench::series_of(name);
     const bool all_broadcast =
         std::all_of(chosen.begin(), chosen.end(), [](const Challenge* challenge) {
-          return challenge->options.workload == workbench::Workload::broadcast;
+          return challenge->options.load.workload == workbench::Workload::broadcast;
         });
     // Our own nodes take flags only.
     if (program.empty() && !arguments.empty() && !arguments.front().starts_with('-')) {
@@ -305,9 +308,12 @@ struct ChallengeCommand {
     for (const auto* challenge : chosen) {
       const workbench::SimulationOptions setup = options_of(*challenge);
       const workbench::TestOptions& options = setup.test;
-      print_fitted(stderr, fmt::format("{} ({}): {}, {} operations/s, seed {}\n", challenge->name, challenge->title,
-                     workbench::count_of(options.nodes.size(), "node"), options.rate, options.seed));
-      outcomes.push_back({challenge, adds_faults(options, *challenge), run_one(*challenge, setup)});
+      print_fitted(stderr, fmt::format("{} ({}): {}, {} operations/s, seed {}\n", challenge->name,
+                                       challenge->title,
+                                       workbench::count_of(options.load.nodes.size(), "node"),
+                                       options.load.rate, options.seed));
+      outcomes.push_back(
+          {challenge, adds_faults(options.faults, *challenge), run_one(*challenge, setup)});
       if (const auto& report = outcomes.back().run.timing.virtual_time) {
         print_fitted(stderr, report->describe() + "\n");
       }

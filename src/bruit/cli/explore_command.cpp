@@ -39,9 +39,9 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/explore.h"
 #include "bruit/workbench/simulator/time_needed.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {
 namespace {
@@ -168,19 +168,19 @@ struct ExploreCommand {
     double latency = latency_ms.value_or(usual_latency_ms);
     if (const auto* preset = workbench::find_challenge(challenge)) {
       budget = preset->budget;
-      const double preset_ms = workbench::milliseconds_of(preset->options.latency);
+      const double preset_ms = workbench::milliseconds_of(preset->options.environment.latency);
       if (!latency_ms && preset_ms > 0) latency = preset_ms;
     }
-    test.nodes = workbench::numbered_nodes(node_count);
-    test.latency = std::chrono::duration_cast<workbench::Duration>(
+    test.load.nodes = workbench::numbered_nodes(node_count);
+    test.environment.latency = std::chrono::duration_cast<workbench::Duration>(
         std::chrono::duration<double, std::milli>(latency));
     test.seed = seed;
-    test.remove_after = remove_after;
+    test.environment.remove_after = remove_after;
     chosen.simulation = strategy.simulation(std::move(test), budget);
     chosen.simulation.expectations = expectations;
     chosen.deviations = deviations;
     // What a long budget puts off is still to come long after a value.
-    const auto recovery = workbench::with_recovery(chosen.simulation).recovery;
+    const auto recovery = workbench::with_recovery(chosen.simulation).load.recovery;
     chosen.reach = app.count("--reach") > 0 ? reach : std::max(reach, recovery);
     chosen.kinds = kinds.empty() ? workbench::any_kind(deviations) : parse_kinds(kinds, deviations);
     if (chosen.changes_membership()) {
@@ -220,7 +220,7 @@ struct ExploreCommand {
         const auto given = words_of(*app.get_option(std::string(name)));
         words.insert(words.end(), given.begin(), given.end());
       }
-      const std::chrono::duration<double> recovery = options.test.recovery;
+      const std::chrono::duration<double> recovery = options.test.load.recovery;
       words.insert(words.end(), {"--recovery", fmt::format("{}", recovery.count())});
       const core::Budget& budget = options.strategy.rounds.budget;
       words.insert(words.end(), {"--max-latency", core::format_duration(budget.worst),
@@ -242,11 +242,11 @@ struct ExploreCommand {
     }
     const auto& test = options.test;
     words.insert(words.end(),
-                 {"--node-count", std::to_string(test.nodes.size()), "--concurrency",
-                  std::to_string(test.concurrency), "--latency",
-                  fmt::format("{:g}", workbench::milliseconds_of(test.latency)), "--network",
-                  "ideal", "--time-limit",
-                  fmt::format("{:g}", std::chrono::duration<double>(test.time_limit).count()),
+                 {"--node-count", std::to_string(test.load.nodes.size()), "--concurrency",
+                  std::to_string(test.load.concurrency), "--latency",
+                  fmt::format("{:g}", workbench::milliseconds_of(test.environment.latency)),
+                  "--network", "ideal", "--time-limit",
+                  fmt::format("{:g}", std::chrono::duration<double>(test.load.time_limit).count()),
                   "--seed", std::to_string(test.seed), "--schedule", file});
     return shell_line(words);
   }
@@ -263,7 +263,7 @@ struct ExploreCommand {
   }
 
   static int list(const ExploreOptions& chosen, const std::atomic<bool>& interrupted) {
-    const auto nodes = static_cast<std::uint32_t>(chosen.simulation.test.nodes.size());
+    const auto nodes = static_cast<std::uint32_t>(chosen.simulation.test.load.nodes.size());
     workbench::list_patterns(
         chosen, [&](workbench::Placement placement, const workbench::Pattern& pattern) {
           fmt::print("{}\n", pattern_in_words(placement, pattern, nodes));
@@ -317,9 +317,10 @@ struct ExploreCommand {
     const std::string command = replay(options, found_file, "");
     const std::string what = fmt::format("the run crashed: {}", ::strsignal(signal));
     say("{}; its schedule is in {}:\n  {}\n", what, found_file, command);
-    write_text("--found", found_file,
-               fmt::format("# {}\n# {}\n{}", what, command,
-                           workbench::to_text(*options.test.scenario, options.test.nodes)));
+    write_text(
+        "--found", found_file,
+        fmt::format("# {}\n# {}\n{}", what, command,
+                    workbench::to_text(*options.test.faults.scenario, options.test.load.nodes)));
   }
 
   int search(const ExploreOptions& chosen, const std::atomic<bool>& interrupted,
@@ -402,7 +403,7 @@ struct ExploreCommand {
   std::uint64_t seed = 0;
   unsigned deviations = 1;
   workbench::Duration reach = workbench::usual_reach;
-  workbench::Duration remove_after = workbench::TestOptions().remove_after;
+  workbench::Duration remove_after = workbench::EnvironmentOptions().remove_after;
   std::vector<std::string> kinds;
   std::vector<std::string> placements;
   workbench::Expectations expectations;

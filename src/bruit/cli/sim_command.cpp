@@ -97,12 +97,14 @@ struct SimCommand {
                     const std::vector<SimulationResult>& results, double wall_seconds) const {
     const auto& test = options.test;
     const terminal::Screen screen = terminal::screen_of(stdout);
-    print_fitted(stdout, fmt::format("{}{}: {}, {} operations/s for {:g} s, {}, network {}{}\n",
-               core::to_string(options.strategy.kind),
-               flags.challenge().empty() ? "" : " on " + flags.challenge(),
-               workbench::count_of(test.nodes.size(), "node"), test.rate,
-               std::chrono::duration<double>(test.time_limit).count(), latency_text(test),
-               workbench::to_string(test.network), faults_text(test)));
+    print_fitted(
+        stdout,
+        fmt::format("{}{}: {}, {} operations/s for {:g} s, {}, network {}{}\n",
+                    core::to_string(options.strategy.kind),
+                    flags.challenge().empty() ? "" : " on " + flags.challenge(),
+                    workbench::count_of(test.load.nodes.size(), "node"), test.load.rate,
+                    std::chrono::duration<double>(test.load.time_limit).count(), latency_text(test),
+                    workbench::to_string(test.environment.network), faults_text(test)));
     int status = summary.unknown > 0 ? exit_unknown : exit_valid;
     if (!summary.failing_seeds.empty()) status = exit_invalid;
     print_verdict_text(stdout, status, fmt::format(
@@ -123,7 +125,7 @@ struct SimCommand {
           "--expect-convergence sets a limit\n",
           workbench::count_of(summary.extended_runs, "run"));
     }
-    if (test.random_options && results.size() == 1) {
+    if (test.environment.random_options && results.size() == 1) {
       fmt::print("\n{}", drawn_options_text(options, results.front().seed, screen));
     }
     print_failed(summary, results);
@@ -162,10 +164,11 @@ struct SimCommand {
   void write_schedule(SimulationOptions options, SeedRange range) const {
     require_one_seed("--write-schedule", range);
     options.test.seed = range.first;
-    const workbench::Scenario scenario = options.test.scenario != nullptr
-                                             ? *options.test.scenario
+    const workbench::Scenario scenario = options.test.faults.scenario != nullptr
+                                             ? *options.test.faults.scenario
                                              : workbench::generate_faults(options.test);
-    write_text("--write-schedule", schedule_file, workbench::to_text(scenario, options.test.nodes));
+    write_text("--write-schedule", schedule_file,
+               workbench::to_text(scenario, options.test.load.nodes));
   }
 
   int run() const {
@@ -180,7 +183,8 @@ struct SimCommand {
                                                 {"--shrink", shrunk_file}});
     if (!report_folder.empty()) make_output_folder("--report", report_folder);
     if (!schedule_file.empty()) write_schedule(chosen, range);
-    const bool logs_messages = chosen.test.log_net_send || chosen.test.log_net_recv;
+    const bool logs_messages =
+        chosen.test.environment.log_net_send || chosen.test.environment.log_net_recv;
     if (logs_messages && (range.count() > 1 || !trace_file.empty())) {
       terminal::warn("note: --log-net-send and --log-net-recv need --seed and no --trace\n");
     }
@@ -192,7 +196,7 @@ struct SimCommand {
       // Ctrl-C ends it at once: there is nothing to report before its end, which may be far.
       SimulationOptions single = chosen;
       single.test.seed = range.first;
-      RunProgress progress(single.test.time_limit);
+      RunProgress progress(single.test.load.time_limit);
       workbench::PacketPrinter printer(single.test);
       workbench::EventLog* log = &progress;
       if (logs_messages) log = &printer;

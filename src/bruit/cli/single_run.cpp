@@ -91,17 +91,17 @@ void shrink_to_file(const workbench::SimulationOptions& options, std::vector<std
   }
   const auto& test = shrunk->options.test;
   words.insert(words.end(),
-               {"--node-count", std::to_string(test.nodes.size()), "--concurrency",
-                std::to_string(test.concurrency), "--time-limit",
-                fmt::format("{:g}", std::chrono::duration<double>(test.time_limit).count()),
+               {"--node-count", std::to_string(test.load.nodes.size()), "--concurrency",
+                std::to_string(test.load.concurrency), "--time-limit",
+                fmt::format("{:g}", std::chrono::duration<double>(test.load.time_limit).count()),
                 "--schedule", path});
   const std::string replay = shell_line(words);
   const auto& told = shrunk->result.invariants.told;
   const std::string why = told.empty() ? workbench::describe_failure(shrunk->result)
                                        : workbench::describe(told.front());
-  write_text(
-      "--shrink", path,
-      fmt::format("# {}\n# {}\n{}", why, replay, workbench::to_text(*test.scenario, test.nodes)));
+  write_text("--shrink", path,
+             fmt::format("# {}\n# {}\n{}", why, replay,
+                         workbench::to_text(*test.faults.scenario, test.load.nodes)));
   workbench::say("shrunk to {} in {} runs{}\n  {}   # {}\n", describe(shrunk->size),
                  shrunk->size.runs, shrunk->minimal ? "" : " (a smaller one may exist)", replay,
                  why);

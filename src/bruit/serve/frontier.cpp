@@ -32,7 +32,7 @@ constexpr double bound_from_hops = 1;
 constexpr int bound_points = 80;
 
 Duration hop_of(const TestOptions& test) {
-  return std::max<Duration>(test.latency, std::chrono::milliseconds(1));
+  return std::max<Duration>(test.environment.latency, std::chrono::milliseconds(1));
 }
 
 Duration times(Duration duration, double factor) {
@@ -71,10 +71,10 @@ double expected_cost(StrategyKind kind, double nodes) {
 // Long enough for the longest rounds to repeat, short enough for some 50,000 messages.
 Duration load_for(const SimulationOptions& options) {
   const double cost =
-      expected_cost(options.strategy.kind, static_cast<double>(options.test.nodes.size()));
+      expected_cost(options.strategy.kind, static_cast<double>(options.test.load.nodes.size()));
   const double operations = std::clamp(50'000 / cost, 50.0, 1'500.0);
   const std::chrono::duration<double> seconds(
-      std::min(operations / options.test.rate, live_seconds_max));
+      std::min(operations / options.test.load.rate, live_seconds_max));
   return std::chrono::duration_cast<Duration>(seconds);
 }
 
@@ -84,10 +84,9 @@ struct Setting {
 };
 
 std::vector<Setting> settings_of(SimulationOptions options) {
-  options.test.partition = false;
-  options.test.faults = {};
-  options.test.scenario = std::make_shared<const Scenario>();
-  options.test.time_limit = load_for(options);
+  options.test.faults.kinds.clear();
+  options.test.faults.scenario = std::make_shared<const Scenario>();
+  options.test.load.time_limit = load_for(options);
   std::vector<Setting> settings;
   const auto add = [&](std::optional<Duration> value) { settings.push_back({options, value}); };
   if (options.strategy.kind == StrategyKind::rounds) {
@@ -109,10 +108,10 @@ std::vector<Setting> settings_of(SimulationOptions options) {
 
 // Of a message that may be quicker than the mean nothing of the kind holds.
 json::array bound_of(const TestOptions& test) {
-  if (test.latency_distribution != LatencyDistribution::constant) return {};
-  const BroadcastLoad load{.nodes = static_cast<std::uint32_t>(test.nodes.size()),
-                           .operations_per_second = test.rate,
-                           .latency = test.latency};
+  if (test.environment.latency_distribution != LatencyDistribution::constant) return {};
+  const BroadcastLoad load{.nodes = static_cast<std::uint32_t>(test.load.nodes.size()),
+                           .operations_per_second = test.load.rate,
+                           .latency = test.environment.latency};
   const double bound_to_hops = 1.25 * Milliseconds(budgets_of(test).back()) / hop_of(test);
   json::array points;
   for (int i = 0; i <= bound_points; ++i) {

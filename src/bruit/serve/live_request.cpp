@@ -134,21 +134,22 @@ void read_faults(Reader& reader, LiveRequest& request) {
   TestOptions random = test;
   const std::string faults = reader.text("faults", "none");
   if (faults == "partition") {
-    random.partition = true;
+    select_fault(FaultKind::partition, random.faults);
   } else if (faults == "chaos") {
-    random.partition = true;
-    random.faults = chaos();
+    select_fault(FaultKind::partition, random.faults);
+    random.faults.kinds.merge(chaos());
   } else if (faults != "none") {
     throw LiveRequestError(
         fmt::format("\"faults\": expected none, partition or chaos, found \"{}\"", faults));
   }
   const std::string schedule = reader.text("schedule", "");
-  const ScenarioBounds bounds{
-      .nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit};
+  const ScenarioBounds bounds{.nodes = test.load.nodes,
+                              .clients = test.load.concurrency,
+                              .time_limit = test.load.time_limit};
   Scenario scenario;
   try {
     scenario = reader.has("schedule") ? parse_scenario(schedule, bounds) : generate_faults(random);
-    request.omitted_faults = add_own_faults(reader.texts("own_faults"), test, scenario);
+    request.omitted_faults = add_own_faults(reader.texts("own_faults"), test.load, scenario);
   } catch (const ScenarioError& error) {
     throw LiveRequestError(fmt::format("\"schedule\", {}", error.what()));
   }
@@ -158,7 +159,7 @@ void read_faults(Reader& reader, LiveRequest& request) {
     throw LiveRequestError(fmt::format("\"schedule\": expected at most {} operations, found {}",
                                        live_operations_max, operations));
   }
-  test.scenario = std::make_shared<const Scenario>(std::move(scenario));
+  test.faults.scenario = std::make_shared<const Scenario>(std::move(scenario));
 }
 
 }  // namespace
@@ -174,28 +175,29 @@ LiveRequest parse_live_request(std::string_view text) {
   LiveRequest options;
   TestOptions& test = options.test;
   const auto nodes = static_cast<std::uint32_t>(reader.integer("nodes", 25, 1, live_nodes_max));
-  test.nodes = numbered_nodes(nodes);
-  test.concurrency = nodes;
-  test.rate = reader.number("rate", 100, 0.1, 10'000);
+  test.load.nodes = numbered_nodes(nodes);
+  test.load.concurrency = nodes;
+  test.load.rate = reader.number("rate", 100, 0.1, 10'000);
   // Who says nothing of the time has no more of it than the rate allows.
-  const double seconds_max = live_operations_max / test.rate;
+  const double seconds_max = live_operations_max / test.load.rate;
   const double seconds =
       reader.number("seconds", std::min(20.0, seconds_max), 0.1, live_seconds_max);
   if (seconds > seconds_max) {
     throw LiveRequestError(fmt::format("\"rate\" times \"seconds\": expected at most {} operations",
                                        live_operations_max));
   }
-  test.time_limit =
+  test.load.time_limit =
       std::chrono::round<std::chrono::milliseconds>(std::chrono::duration<double>(seconds));
-  test.latency = reader.milliseconds("latency_ms", std::chrono::milliseconds(100), 0);
-  if (test.latency > longest_latency) {
+  test.environment.latency = reader.milliseconds("latency_ms", std::chrono::milliseconds(100), 0);
+  if (test.environment.latency > longest_latency) {
     throw LiveRequestError("\"latency_ms\": expected at most an hour");
   }
-  test.latency_distribution =
+  test.environment.latency_distribution =
       reader.choice("distribution", "constant", "constant, uniform or exponential",
                     [](const std::string& name) { return parse_latency_distribution(name); });
-  test.network = reader.choice("network", "ideal", "ideal or maelstrom",
-                               [](const std::string& name) { return parse_network_model(name); });
+  test.environment.network =
+      reader.choice("network", "ideal", "ideal or maelstrom",
+                    [](const std::string& name) { return parse_network_model(name); });
   test.seed = reader.integer("seed", 1, 0, 9'007'199'254'740'991);  // what a script can count to
   core::StrategyOptions& strategy = options.strategy;
   strategy.kind =

@@ -147,7 +147,7 @@ class Recorder final : public EventLog {
     if (op.type != OpType::invoke || element == nullptr || op.process.is_nemesis()) return;
     if (*element >= values_.size()) values_.resize(*element + 1);
     values_[*element] = {.text = elements_->text(*element),
-                         .node = cluster_of(test_).node_of(op.process),
+                         .node = cluster_of(test_.load).node_of(op.process),
                          .at = microseconds_of(now)};
   }
   void on_fault(const Fault& fault, Time now) override {
@@ -156,11 +156,11 @@ class Recorder final : public EventLog {
       crash_node_.push_back(kill->node);
     }
     state_.apply(fault, now);
-    add_fault(to_text(fault, test_.nodes), now);
+    add_fault(to_text(fault, test_.load.nodes), now);
   }
   void on_stall_over(const StallLinks& stall, Time now) override {
     state_.end_stall(now);
-    add_fault(to_text(Fault(stall), test_.nodes) + " ended", now);
+    add_fault(to_text(Fault(stall), test_.load.nodes) + " ended", now);
   }
   void on_faults_over(Time now) override {
     state_.end_all();
@@ -169,8 +169,8 @@ class Recorder final : public EventLog {
 
   json::object write() {
     json::object out;
-    out["nodes"] = json::array(test_.nodes.begin(), test_.nodes.end());
-    out["load_us"] = microseconds_of(test_.time_limit);
+    out["nodes"] = json::array(test_.load.nodes.begin(), test_.load.nodes.end());
+    out["load_us"] = microseconds_of(test_.load.time_limit);
     out["end_us"] = end_;
     out["film_us"] = std::min(end_, film_end_);
     out["messages"] = {{"sent", numbers(sent_)}, {"ended", numbers(ended_)},
@@ -289,13 +289,15 @@ std::string sim_command_of(const SimulationOptions& options, std::string_view sc
   } else if (strategy.kind == core::StrategyKind::batched_tree) {
     text += " --flush-interval " + format_duration(strategy.flush_interval);
   }
-  text += fmt::format(" --node-count {} --time-limit {}", test.nodes.size(),
-                      format_duration(test.time_limit));
-  if (!test.scenario->operations) text += fmt::format(" --rate {}", test.rate);
-  return text + fmt::format(" --latency {} --latency-dist {} --network {} --seed {} "
-                            "--schedule - <<'END'\n{}END\n",
-                            format_duration(test.latency), to_string(test.latency_distribution),
-                            to_string(test.network), test.seed, schedule);
+  text += fmt::format(" --node-count {} --time-limit {}", test.load.nodes.size(),
+                      format_duration(test.load.time_limit));
+  if (!test.faults.scenario->operations) text += fmt::format(" --rate {}", test.load.rate);
+  return text + fmt::format(
+                    " --latency {} --latency-dist {} --network {} --seed {} "
+                    "--schedule - <<'END'\n{}END\n",
+                    format_duration(test.environment.latency),
+                    to_string(test.environment.latency_distribution),
+                    to_string(test.environment.network), test.seed, schedule);
 }
 
 }  // namespace
@@ -304,7 +306,7 @@ std::string run_live(const LiveRequest& options) {
   Recorder recorder(options.test);
   const SimulationResult result = simulate(options, &recorder);
   json::object out = recorder.write();
-  const std::string schedule = to_text(*options.test.scenario, options.test.nodes);
+  const std::string schedule = to_text(*options.test.faults.scenario, options.test.load.nodes);
   out["schedule"] = schedule;
   out["omitted_faults"] = json::array(options.omitted_faults.begin(), options.omitted_faults.end());
   out["command"] = sim_command_of(options, schedule);

@@ -34,19 +34,19 @@ workbench::Scenario parse_in_largest_scene(const std::string& text,
 }  // namespace
 
 std::vector<std::string> add_own_faults(std::span<const std::string> schedules,
-                                        const workbench::TestOptions& test,
+                                        const workbench::LoadOptions& load,
                                         workbench::Scenario& scenario) {
   const std::vector<std::string> nodes = workbench::numbered_nodes(live_nodes_max);
-  const auto absent = std::span(nodes).subspan(test.nodes.size());
+  const auto absent = std::span(nodes).subspan(load.nodes.size());
   const workbench::ScenarioBounds bounds{
-      .nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit};
+      .nodes = load.nodes, .clients = load.concurrency, .time_limit = load.time_limit};
   std::vector<std::string> omitted;
   for (const std::string& text : schedules) {
     const workbench::Scenario own = parse_in_largest_scene(text, nodes);
     std::string fitting;
     for (const auto& [at, fault] : own.faults) {
       const std::string line = core::format_duration(at) + ' ' + to_text(fault, nodes);
-      if (at < test.time_limit && !names_any(line, absent)) {
+      if (at < load.time_limit && !names_any(line, absent)) {
         fitting += line + '\n';
       } else {
         omitted.push_back(line);
@@ -59,7 +59,7 @@ std::vector<std::string> add_own_faults(std::span<const std::string> schedules,
     if (!own.operations) continue;
     if (!scenario.operations) scenario.operations.emplace();
     for (const workbench::TimedOperation& operation : *own.operations) {
-      if (operation.at < test.time_limit && operation.client < test.concurrency) {
+      if (operation.at < load.time_limit && operation.client < load.concurrency) {
         scenario.operations->push_back(operation);
       } else {
         omitted.push_back(core::format_duration(operation.at) + " client " +

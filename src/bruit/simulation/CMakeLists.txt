@@ -3,6 +3,7 @@ bruit_library(bruit_simulation INSTALLED
   simulation.h  # includes all that a test needs
   simulation/cluster.h
   simulation/simulation.h
+  workbench/basics/workload.h
   workbench/options/date.h
   workbench/options/options.h)
 target_sources(bruit_simulation PRIVATE $<TARGET_OBJECTS:bruit_workbench_hot> $<TARGET_OBJECTS:bruit_workbench>

@@ -37,15 +37,15 @@ workbench::TestOptions test_options(const ClusterOptions& options) {
   require(options.nodes > 0, "the cluster has 0 nodes; expected at least 1");
   check(options.link);
   workbench::TestOptions test;
-  test.workload = workbench::Workload::echo;  // nodes are sent nothing but `init`
-  test.nodes = workbench::numbered_nodes(options.nodes);
-  test.rate = 0;
-  test.time_limit = without_end;
-  test.concurrency = 1;
-  test.latency = options.link.latency;
-  test.network = workbench::NetworkModel::ideal;
+  test.load.workload = workbench::Workload::echo;  // nodes are sent nothing but `init`
+  test.load.nodes = workbench::numbered_nodes(options.nodes);
+  test.load.rate = 0;
+  test.load.time_limit = without_end;
+  test.load.concurrency = 1;
+  test.environment.latency = options.link.latency;
+  test.environment.network = workbench::NetworkModel::ideal;
   test.seed = options.seed;
-  test.faults_in_history = false;
+  test.faults.are_in_history = false;
   return test;
 }
 
@@ -80,7 +80,7 @@ class Cluster::State final : public workbench::EventLog {
     set_link(options.link);
   }
 
-  const std::vector<std::string>& node_ids() const { return engine_.options().nodes; }
+  const std::vector<std::string>& node_ids() const { return engine_.options().load.nodes; }
   Time now() const { return now_; }
   Time in(Duration duration) const {
     constexpr Time last(without_end - a_year);
@@ -260,11 +260,11 @@ class Cluster::State final : public workbench::EventLog {
 
   Message message_of(const workbench::Packet& packet) const {
     const auto& test = engine_.options();
-    Message message{name_of(packet.source, test), name_of(packet.destination, test), {}};
+    Message message{name_of(packet.source, test.load), name_of(packet.destination, test.load), {}};
     if (const auto* body = std::get_if<workbench::JsonBody>(&packet.payload)) {
       message.body = *body->fields;
     } else if (const auto* request = std::get_if<workbench::Request>(&packet.payload)) {
-      const std::string text = encode_request(*request, test, packet.destination.index(), {});
+      const std::string text = encode_request(*request, test.load, packet.destination.index(), {});
       message.body = std::get<maelstrom::json::value>(maelstrom::read_json(text)).get_object();
     }
     return message;

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "bruit/core/time.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::simulation {
 

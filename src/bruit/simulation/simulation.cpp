@@ -12,6 +12,7 @@
 #include <thread>
 #include <utility>
 
+#include "bruit/simulation/fault_options.h"
 #include "bruit/simulation/require.h"
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/phrases.h"
@@ -20,6 +21,7 @@
 #include "bruit/workbench/hunt/hunt.h"
 #include "bruit/workbench/nodes/library_host.h"
 #include "bruit/workbench/report/explanation_text.h"
+#include "bruit/workbench/report/read_run.h"
 #include "bruit/workbench/report/run_record.h"
 #include "bruit/workbench/runs/strategy_jobs.h"
 #include "bruit/workbench/runs/test_run.h"
@@ -28,7 +30,6 @@
 #include "bruit/workbench/simulator/simulation_batch.h"
 #include "bruit/workbench/warnings/conduct.h"
 #include "bruit/workbench/workloads/txn_generator.h"
-#include "bruit/workbench/report/read_run.h"
 
 namespace bruit::simulation {
 namespace {
@@ -45,14 +46,14 @@ unsigned threads(unsigned jobs) {
 }
 
 std::shared_ptr<const workbench::Scenario> read_schedule(const std::string& schedule,
-                                                         const workbench::TestOptions& test) {
+                                                         const workbench::LoadOptions& load) {
   const bool complete = std::ranges::any_of(
       workbench::scenario_headers(),
       [&](const std::string& header) { return schedule.find(header) != std::string::npos; });
-  const workbench::ScenarioBounds bounds{.nodes = test.nodes,
-                                         .clients = test.concurrency,
-                                         .time_limit = test.time_limit,
-                                         .workload = test.workload};
+  const workbench::ScenarioBounds bounds{.nodes = load.nodes,
+                                         .clients = load.concurrency,
+                                         .time_limit = load.time_limit,
+                                         .workload = load.workload};
   try {
     return std::make_shared<const workbench::Scenario>(
         complete ? workbench::parse_scenario(schedule, bounds)
@@ -114,29 +115,26 @@ workbench::SimulationOptions options_of(const Simulation& simulation, std::uint6
   check(simulation);
   workbench::SimulationOptions options{.test = {}, .strategy = {}};
   workbench::TestOptions& test = options.test;
-  test.workload = simulation.workload;
-  test.nodes = workbench::numbered_nodes(simulation.nodes);
-  test.concurrency = clients_of(simulation);
-  test.rate = simulation.rate;
-  test.time_limit = simulation.time_limit;
-  test.latency = simulation.latency;
-  test.latency_distribution = simulation.latency_distribution;
-  test.network = simulation.network;
-  test.partition = simulation.partitions;
-  test.nemesis_kill = simulation.kills;
-  test.nemesis_pause = simulation.pauses;
-  test.strict = simulation.strict;
-  test.fails_on = simulation.fails_on;
-  test.allows_failures = simulation.allows_failures;
-  test.requires_proof = simulation.requires_proof;
-  test.faults = simulation.faults;
-  test.nemesis_interval = simulation.fault_interval;
-  test.availability = simulation.availability;
-  test.consistency_models = simulation.consistency_models;
-  test.key_count = simulation.keys;
-  test.only_operations = simulation.only_operations;
+  test.load.workload = simulation.workload;
+  test.load.nodes = workbench::numbered_nodes(simulation.nodes);
+  test.load.concurrency = clients_of(simulation);
+  test.load.rate = simulation.rate;
+  test.load.time_limit = simulation.time_limit;
+  test.environment.latency = simulation.latency;
+  test.environment.latency_distribution = simulation.latency_distribution;
+  test.environment.network = simulation.network;
+  test.policy.strict = simulation.strict;
+  test.policy.fails_on = simulation.fails_on;
+  test.policy.allows_failures = simulation.allows_failures;
+  test.policy.requires_proof = simulation.requires_proof;
+  test.faults = random_faults_of(simulation);
+  test.policy.availability = simulation.availability;
+  test.policy.consistency_models = simulation.consistency_models;
+  test.load.key_count = simulation.keys;
+  test.load.only_operations = simulation.only_operations;
   test.seed = seed;
-  if (!simulation.schedule.empty()) test.scenario = read_schedule(simulation.schedule, test);
+  if (!simulation.schedule.empty())
+    test.faults.scenario = read_schedule(simulation.schedule, test.load);
   // Nodes of other people may gossip for ever.
   options.expectations.silence = simulation.expect.silence.value_or(Duration::max());
   options.runs_strategy = false;
@@ -166,14 +164,14 @@ SmallCase small_case(const Simulation& simulation, const workbench::TestOptions&
                   .seed = test.seed,
                   .what = std::move(what),
                   .story = std::move(story)};
-  small.simulation.nodes = static_cast<std::uint32_t>(test.nodes.size());
-  small.simulation.clients = test.concurrency;
-  small.simulation.time_limit = test.time_limit;
-  small.simulation.network = test.network;
-  small.simulation.fails_on = test.fails_on;
-  small.simulation.allows_failures = test.allows_failures;
-  small.simulation.requires_proof = test.requires_proof;
-  small.simulation.schedule = to_text(*test.scenario, test.nodes);
+  small.simulation.nodes = static_cast<std::uint32_t>(test.load.nodes.size());
+  small.simulation.clients = test.load.concurrency;
+  small.simulation.time_limit = test.load.time_limit;
+  small.simulation.network = test.environment.network;
+  small.simulation.fails_on = test.policy.fails_on;
+  small.simulation.allows_failures = test.policy.allows_failures;
+  small.simulation.requires_proof = test.policy.requires_proof;
+  small.simulation.schedule = to_text(*test.faults.scenario, test.load.nodes);
   return small;
 }
 
@@ -279,12 +277,12 @@ Explored Simulation::hunt(const Hunt& hunt) const {
   Explored explored{.runs = result.progress.runs, .smallest = {}};
   const workbench::HuntCase& test = result.find->test;
   workbench::TestOptions options = tests.options_for(test).test;
-  options.scenario = std::make_shared<const workbench::Scenario>(test.scenario);
+  options.faults.scenario = std::make_shared<const workbench::Scenario>(test.scenario);
   explored.smallest = small_case(*this, options, result.find->outcome.why);
   Simulation& small = explored.smallest->simulation;
   small.rate = test.rate;
   small.latency = test.latency;
-  small.latency_distribution = options.latency_distribution;
+  small.latency_distribution = options.environment.latency_distribution;
   small.only_operations = {};
   small.keys = test.keys;
   return explored;

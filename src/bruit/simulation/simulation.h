@@ -37,11 +37,44 @@ namespace bruit::simulation {
 using core::Duration;
 using workbench::AvailabilityFraction;
 using workbench::AvailabilityGoal;
-using workbench::FaultOptions;
 using workbench::LatencyDistribution;
 using workbench::NetworkModel;
 using workbench::TotalAvailability;
 using workbench::Workload;
+
+// What goes wrong besides Maelstrom's partitions. docs/workbench/faults.md says when and how long.
+struct FaultOptions {
+  bool one_way = false;       // some links lose everything in one direction
+  double loss = 0;            // probability for each message between nodes
+  double duplication = 0;     // the same
+  bool reorder = false;       // some messages are overtaken
+  bool latency_jump = false;  // latency rises tenfold and falls again
+  bool pause = false;         // nodes freeze for a while
+  bool kill = false;          // nodes lose their state and begin anew
+  bool drift = false;         // clocks run at different rates
+  bool disk = false;          // disks of journals are full or slow for a while
+  // Noise, as on a machine that does other things too.
+  bool jitter = false;       // messages take up to 2 ms longer
+  bool slow_host = false;    // messages take 2 to 5 ms longer
+  bool start_noise = false;  // in the first two seconds a few take much longer
+  Duration stall{};          // once, nothing arrives anywhere for this long
+  Duration stall_node{};     // once, a node freezes for this long
+  bool churn = false;        // members join, leave, are removed and change their addresses
+  bool slow_link = false;    // the links of a node carry few bytes per second
+  // These need an open cluster too.
+  bool clock_step = false;    // wall clocks jump forwards or backwards
+  bool suspend = false;       // machines stand still, and lose their connections
+  bool restore = false;       // members restart from an earlier copy of their disk
+  bool clone = false;         // a copy of a member's disk runs on another node
+  bool revert = false;        // processes and their disks return to an earlier state
+  bool clock_offset = false;  // wall clocks differ from the start
+
+  // Further kinds, by the names that --faults has for them. At present that is only "congestion":
+  // for a while, all links between nodes share a low capacity. Another name is an error.
+  std::vector<std::string> more{};
+
+  friend bool operator==(const FaultOptions&, const FaultOptions&) = default;
+};
 
 // What must hold besides what the workload's checker demands. Of the workloads broadcast and g-set
 // these are always checked: what is read was written before, is listed once and never vanishes

@@ -12,6 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/faults/fault_kinds.h"
+
 namespace bruit::cli::sweep_grid_test {
 namespace {
 
@@ -68,8 +70,8 @@ TEST(SweepGrid, IsEachCombinationInOrder) {
                                          Values{"rounds", "20", "2"}, Values{"rounds", "20", "3"}));
   EXPECT_EQ(rates.axes[1].name, "rate");
   EXPECT_FALSE(rates.axes[1].of_strategy);
-  EXPECT_EQ(rates.points[5].options.test.rate, 20);
-  EXPECT_EQ(rates.points[5].options.test.latency, milliseconds(3));
+  EXPECT_EQ(rates.points[5].options.test.load.rate, 20);
+  EXPECT_EQ(rates.points[5].options.test.environment.latency, milliseconds(3));
 }
 
 TEST(SweepGrid, DoesNotDependOnTheOrderOfTheFlags) {
@@ -86,7 +88,7 @@ TEST(SweepGrid, VariesForAStrategyOnlyWhatItUses) {
                           Values{"rounds", "", "2s"}));
   EXPECT_EQ(mixed.points[2].options.strategy.flush_interval, milliseconds(200));
   EXPECT_EQ(mixed.points[4].options.strategy.rounds.budget.worst, milliseconds(2000));
-  EXPECT_EQ(mixed.points[4].options.test.nodes.size(), 5U);
+  EXPECT_EQ(mixed.points[4].options.test.load.nodes.size(), 5U);
   EXPECT_TRUE(mixed.axes[1].of_strategy);
 }
 
@@ -94,8 +96,8 @@ TEST(SweepGrid, GivesAJournalToWhoCanKeepOne) {
   const SweepGrid mixed = grid({"--strategy", "flood,rounds", "--journal", "--sync", "1ms,5ms"});
   EXPECT_THAT(values(mixed),
               ElementsAre(Values{"flood", ""}, Values{"rounds", "1ms"}, Values{"rounds", "5ms"}));
-  EXPECT_FALSE(mixed.points[0].options.test.journal_sync);
-  EXPECT_EQ(mixed.points[1].options.test.journal_sync, milliseconds(1));
+  EXPECT_FALSE(mixed.points[0].options.test.environment.journal_sync);
+  EXPECT_EQ(mixed.points[1].options.test.environment.journal_sync, milliseconds(1));
   EXPECT_THAT(refusal({"--strategy", "flood,tree", "--journal"}),
               HasSubstr("--journal: without effect: "));
 }
@@ -103,7 +105,7 @@ TEST(SweepGrid, GivesAJournalToWhoCanKeepOne) {
 TEST(SweepGrid, LeavesAFlagOutWhereItsOtherHalfIsMissing) {
   const SweepGrid regions = grid({"--regions", "1,2", "--region-latency", "50"});
   EXPECT_THAT(values(regions), ElementsAre(Values{"rounds", "1"}, Values{"rounds", "2"}));
-  EXPECT_EQ(regions.points[1].options.test.region_latency, milliseconds(50));
+  EXPECT_EQ(regions.points[1].options.test.environment.region_latency, milliseconds(50));
   EXPECT_THAT(values(grid({"--regions", "1,2", "--region-latency", "0,50"})),
               ElementsAre(Values{"rounds", "1", "0"}, Values{"rounds", "2", "50"}));
   const SweepGrid shapes =
@@ -111,7 +113,7 @@ TEST(SweepGrid, LeavesAFlagOutWhereItsOtherHalfIsMissing) {
   EXPECT_THAT(values(shapes),
               ElementsAre(Values{"rounds", "none", ""}, Values{"rounds", "partition+kill", "one"},
                           Values{"rounds", "partition+kill", "majority"}));
-  EXPECT_TRUE(shapes.points[1].options.test.nemesis_kill);
+  EXPECT_TRUE(is_nemesis(workbench::FaultKind::kill, shapes.points[1].options.test.faults));
   EXPECT_THAT(values(grid({"--region-latency", "50,100"})), ElementsAre(Values{"rounds", ""}));
 }
 
@@ -127,16 +129,16 @@ TEST(SweepGrid, TakesTheBudgetOfAChallenge) {
 TEST(SweepGrid, JoinsFaultsByPlus) {
   const SweepGrid faults = grid({"--faults", "none,loss=0.1+kill"});
   ASSERT_EQ(faults.points.size(), 2U);
-  EXPECT_EQ(faults.points[0].options.test.faults, workbench::FaultOptions{});
-  EXPECT_EQ(faults.points[1].options.test.faults.loss, 0.1);
-  EXPECT_TRUE(faults.points[1].options.test.faults.kill);
+  EXPECT_TRUE(faults.points[0].options.test.faults.kinds.empty());
+  EXPECT_EQ(probability_of(workbench::FaultKind::loss, faults.points[1].options.test.faults), 0.1);
+  EXPECT_TRUE(faults.points[1].options.test.faults.has(workbench::FaultKind::kill));
 }
 
 TEST(SweepGrid, HasFlagsWithoutAValueForAllPoints) {
   const SweepGrid journals = grid({"--journal", "--sync", "1ms,5ms"});
   ASSERT_EQ(journals.points.size(), 2U);
-  EXPECT_EQ(journals.points[0].options.test.journal_sync, milliseconds(1));
-  EXPECT_EQ(journals.points[1].options.test.journal_sync, milliseconds(5));
+  EXPECT_EQ(journals.points[0].options.test.environment.journal_sync, milliseconds(1));
+  EXPECT_EQ(journals.points[1].options.test.environment.journal_sync, milliseconds(5));
 }
 
 TEST(SweepGrid, ABadValueIsNamedWithItsFlag) {

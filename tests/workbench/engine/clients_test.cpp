@@ -56,8 +56,8 @@ SimulatedClients::Node saying(std::string body) {
 
 TestOptions load(double rate, int limit_seconds) {
   TestOptions options;
-  options.rate = rate;
-  options.time_limit = seconds(limit_seconds);
+  options.load.rate = rate;
+  options.load.time_limit = seconds(limit_seconds);
   options.seed = 1;
   return options;
 }
@@ -96,14 +96,14 @@ TEST(Load, CanBeOnlySomeOfWhatTheSeedDraws) {
   SimulatedClients all(load(10, 10), answering());
   all.run();
   TestOptions options = load(10, 10);
-  options.only_operations = {2, 7, 30};
+  options.load.only_operations = {2, 7, 30};
   SimulatedClients some(options, answering());
   some.run();
   const auto drawn = invocations(all.history);
   const auto asked = invocations(some.history);
   ASSERT_EQ(asked.size(), 3U);
   for (std::size_t i = 0; i < asked.size(); ++i) {
-    const Op& original = drawn.at(options.only_operations[i] - 1);
+    const Op& original = drawn.at(options.load.only_operations[i] - 1);
     EXPECT_EQ(asked[i].time, original.time);
     EXPECT_EQ(asked[i].f, original.f);
     EXPECT_EQ(asked[i].process.id, original.process.id) << "who asks the same node";
@@ -136,7 +136,7 @@ TEST(Load, IsOneOperationIfTheNextIsDueInAThousandYears) {
 
 TEST(Load, GoesToUniformlyRandomFreeWorkersEachOfWhichHasItsNode) {
   TestOptions options = load(100, 100);
-  options.concurrency = 10;  // two workers for each of five nodes
+  options.load.concurrency = 10;  // two workers for each of five nodes
   SimulatedClients simulated(options, answering());
   simulated.run();
   std::map<std::int64_t, int> by_process;
@@ -165,7 +165,7 @@ TEST(Load, NeverCatchesUpWithWhatItMissed) {
 
 TEST(Load, WaitsForAWorkerAndThenAsksAtOnce) {
   TestOptions options = load(100, 20);
-  options.concurrency = 1;
+  options.load.concurrency = 1;
   SimulatedClients simulated(options, answering(seconds(1)));
   simulated.run();
   const auto& ops = simulated.history.ops;
@@ -192,7 +192,7 @@ TEST(Load, IsAFunctionOfTheSeed) {
 
 TEST(FinalReads, AreOneForEachWorkerAndMarked) {
   TestOptions options = load(100, 1);
-  options.concurrency = 7;
+  options.load.concurrency = 7;
   SimulatedClients simulated(options, answering());
   simulated.run();
   const auto before = simulated.history.ops.size();
@@ -249,11 +249,11 @@ TEST(Timeouts, OfAnAnsweredRequestComeToNothing) {
 
 TEST(Uncertainty, RetiresTheProcessAndItsClient) {
   TestOptions options = load(100, 30);
-  options.concurrency = 1;
+  options.load.concurrency = 1;
   SimulatedClients simulated(options, silent());
   simulated.run();
   std::int64_t process = 0;
-  std::uint32_t client = cluster_of(options).first_load_client();
+  std::uint32_t client = cluster_of(options.load).first_load_client();
   std::uint64_t msg_id = 1;
   std::size_t request = 0;
   for (const auto& op : simulated.history.ops) {
@@ -287,7 +287,7 @@ TEST(Uncertainty, AddsTheConcurrencyToTheProcess) {
 
 TEST(Uncertainty, AnAnswerToARetiredClientIsIgnored) {
   TestOptions options = load(100, 30);
-  options.concurrency = 1;
+  options.load.concurrency = 1;
   SimulatedClients simulated(options, answering(milliseconds(5500)));
   simulated.run();
   for (const auto& op : simulated.history.ops) EXPECT_NE(op.type, OpType::ok);
@@ -296,7 +296,7 @@ TEST(Uncertainty, AnAnswerToARetiredClientIsIgnored) {
 TEST(Answers, ToAnEarlierRequestAreIgnored) {
   // Reads keep their client after a timeout: its late answer comes while the next request is open.
   TestOptions options = load(100, 60);
-  options.concurrency = 1;
+  options.load.concurrency = 1;
   SimulatedClients simulated(options, [](std::uint32_t, const Request& request) {
     Reply reply = ok(request);
     reply.in_reply_to = request.msg_id - 1;

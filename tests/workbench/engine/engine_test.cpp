@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "bruit/workbench/check/objects/echo.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/network/client_codec.h"
 #include "workbench/network/body_of.h"
 
@@ -83,10 +84,10 @@ class ScriptedHost : public Host {
 
 TestOptions short_test() {
   TestOptions options;
-  options.nodes = numbered_nodes(3);
-  options.concurrency = 3;
-  options.rate = 10;
-  options.time_limit = seconds(5);
+  options.load.nodes = numbered_nodes(3);
+  options.load.concurrency = 3;
+  options.load.rate = 10;
+  options.load.time_limit = seconds(5);
   options.seed = 1;
   return options;
 }
@@ -130,7 +131,7 @@ struct PartitionedEngineTest : EngineTest {
   PartitionedEngineTest()
       : EngineTest([] {
           TestOptions options = short_test();
-          options.partition = true;
+          select_fault(FaultKind::partition, options.faults);
           return options;
         }()) {}
 };
@@ -139,7 +140,7 @@ struct EchoEngineTest : EngineTest {
   EchoEngineTest()
       : EngineTest([] {
           TestOptions options = short_test();
-          options.workload = Workload::echo;
+          options.load.workload = Workload::echo;
           return options;
         }()) {
     host.answer_json = [this](std::uint32_t node, const Packet& packet, std::string body,
@@ -191,9 +192,9 @@ TEST_F(EchoEngineTest, AnErrorReplyFailsTheOperationAndTheTest) {
 // How many clients ask in a test in which nobody answers.
 std::size_t clients_that_ask_in_vain(Workload workload) {
   TestOptions options = short_test();
-  options.workload = workload;
-  options.concurrency = 6;
-  options.time_limit = seconds(30);
+  options.load.workload = workload;
+  options.load.concurrency = 6;
+  options.load.time_limit = seconds(30);
   EngineTest test(options);
   std::set<std::uint32_t> clients;
   test.host.answer_json = [&](std::uint32_t, const Packet& packet, const std::string&, Time) {
@@ -219,8 +220,9 @@ struct ScheduledEngineTest : EngineTest {
   explicit ScheduledEngineTest(std::vector<TimedFault> faults)
       : EngineTest([&] {
           TestOptions options = short_test();
-          options.time_limit = seconds(30);
-          options.scenario = std::make_shared<const Scenario>(Scenario{std::move(faults), {}});
+          options.load.time_limit = seconds(30);
+          options.faults.scenario =
+              std::make_shared<const Scenario>(Scenario{std::move(faults), {}});
           return options;
         }()) {}
 

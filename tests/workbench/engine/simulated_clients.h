@@ -24,7 +24,7 @@ class SimulatedClients : private NetworkObserver {
   SimulatedClients(const TestOptions& chosen, Node node, EventLog* log = nullptr)
       : options(chosen),
         network(options, conditions, queue, *this),
-        propagation(static_cast<std::uint32_t>(options.nodes.size())),
+        propagation(static_cast<std::uint32_t>(options.load.nodes.size())),
         rules(make_workload(options, history.elements)),
         clients(options, *rules, queue, network, history, propagation, log),
         node_(std::move(node)) {}

@@ -10,6 +10,7 @@
 #include <set>
 #include <vector>
 
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
 
@@ -21,18 +22,18 @@ using std::chrono::seconds;
 
 TestOptions usual(std::uint64_t seed = 1) {
   TestOptions options;
-  options.nodes = numbered_nodes(5);
-  options.time_limit = seconds(2000);
-  options.nemesis_interval = seconds(10);
-  options.latency = milliseconds(100);
+  options.load.nodes = numbered_nodes(5);
+  options.load.time_limit = seconds(2000);
+  options.faults.interval = seconds(10);
+  options.environment.latency = milliseconds(100);
   options.seed = seed;
   return options;
 }
 
 TestOptions chaos(std::uint64_t seed = 1) {
   TestOptions options = usual(seed);
-  options.partition = true;
-  options.faults = {true, 0.05, 0.02, true, true, true, true, true};
+  select_fault(FaultKind::partition, options.faults);
+  options.faults.kinds.merge(workbench::chaos());
   return options;
 }
 
@@ -49,8 +50,8 @@ std::vector<TimedFault> only(const Scenario& scenario) {
 TEST(FaultGenerator, PowerCutsReplaceAllKillsOrSomeOfThem) {
   const auto kinds_of_crashes = [](bool kills, bool cuts_power) {
     TestOptions options = usual();
-    options.nemesis_kill = kills;
-    options.nemesis_power_cut = cuts_power;
+    if (kills) select_nemesis(FaultKind::kill, options.faults);
+    if (cuts_power) select_nemesis(FaultKind::power_cut, options.faults);
     std::set<bool> kinds;
     for (const TimedFault& timed : only<Kill>(generate_faults(options))) {
       kinds.insert(is_power_cut(timed.fault));
@@ -74,31 +75,31 @@ TEST(FaultGenerator, IsAFunctionOfTheSeed) {
 
 TEST(FaultGenerator, OneMoreKindLeavesTheOthersAsTheyWere) {
   const Scenario all = generate_faults(chaos());
-  const auto alone = [](const std::function<void(TestOptions&)>& ask) {
+  const auto alone = [](FaultKind kind) {
     TestOptions options = usual();
-    ask(options);
+    select_fault(kind, options.faults);
     return generate_faults(options).faults;
   };
-  EXPECT_EQ(alone([](auto& o) { o.partition = true; }), (only<StartPartition, StopPartition>(all)));
-  EXPECT_EQ(alone([](auto& o) { o.faults.one_way = true; }), (only<CutLinks, MendLinks>(all)));
-  EXPECT_EQ(alone([](auto& o) { o.faults.latency_jump = true; }), only<SetLatency>(all));
-  EXPECT_EQ(alone([](auto& o) { o.faults.pause = true; }), (only<Pause, Resume>(all)));
-  EXPECT_EQ(alone([](auto& o) { o.faults.kill = true; }), (only<Kill, Restart>(all)));
-  EXPECT_EQ(alone([](auto& o) { o.faults.drift = true; }), only<SetClockRate>(all));
-  EXPECT_EQ(alone([](auto& o) { o.faults.loss = 0.05; }), only<SetLoss>(all));
-  EXPECT_EQ(alone([](auto& o) { o.faults.duplication = 0.02; }), only<SetDuplication>(all));
-  EXPECT_EQ(alone([](auto& o) { o.faults.reorder = true; }), only<SetReordering>(all));
+  EXPECT_EQ(alone(FaultKind::partition), (only<StartPartition, StopPartition>(all)));
+  EXPECT_EQ(alone(FaultKind::one_way), (only<CutLinks, MendLinks>(all)));
+  EXPECT_EQ(alone(FaultKind::latency_jump), only<SetLatency>(all));
+  EXPECT_EQ(alone(FaultKind::pause), (only<Pause, Resume>(all)));
+  EXPECT_EQ(alone(FaultKind::kill), (only<Kill, Restart>(all)));
+  EXPECT_EQ(alone(FaultKind::drift), only<SetClockRate>(all));
+  EXPECT_EQ(alone(FaultKind::loss), only<SetLoss>(all));
+  EXPECT_EQ(alone(FaultKind::duplicate), only<SetDuplication>(all));
+  EXPECT_EQ(alone(FaultKind::reorder), only<SetReordering>(all));
 }
 
 TEST(FaultGenerator, KeepsToTheLoadInOrder) {
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
     TestOptions options = chaos(seed);
-    options.time_limit = seconds(20);
+    options.load.time_limit = seconds(20);
     const auto faults = generate_faults(options).faults;
     EXPECT_TRUE(std::is_sorted(faults.begin(), faults.end(),
                                [](const auto& a, const auto& b) { return a.at < b.at; }));
     EXPECT_GE(faults.front().at, Duration::zero());
-    EXPECT_LT(faults.back().at, options.time_limit);
+    EXPECT_LT(faults.back().at, options.load.time_limit);
     for (const auto& [at, fault] : faults) EXPECT_TRUE(fits(fault, 5));
   }
 }
@@ -157,8 +158,8 @@ TEST(FaultGenerator, EveryClockDriftsByUpToOnePercent) {
 
 TEST(FaultGenerator, NemesisKillsAndPausesSetsOfNodesAsJepsenDoes) {
   TestOptions options = usual();
-  options.nemesis_kill = true;
-  options.nemesis_pause = true;
+  select_nemesis(FaultKind::kill, options.faults);
+  select_nemesis(FaultKind::pause, options.faults);
   const Scenario scenario = generate_faults(options);
   EXPECT_EQ(scenario.faults.front().at, Duration::zero());
   std::set<std::uint32_t> dead;
@@ -190,35 +191,35 @@ TEST(FaultGenerator, NemesisKillsAndPausesSetsOfNodesAsJepsenDoes) {
 
 TEST(FaultGenerator, NemesisKillAloneNeverPauses) {
   TestOptions options = usual();
-  options.nemesis_kill = true;
+  select_nemesis(FaultKind::kill, options.faults);
   EXPECT_TRUE((only<Pause, Resume>(generate_faults(options)).empty()));
   EXPECT_FALSE((only<Kill>(generate_faults(options)).empty()));
 }
 
 TEST(FaultGenerator, ALatencyJumpExceedsTheSlowestLinkAndFitsIntoASchedule) {
   const auto jump = [](TestOptions options) {
-    options.faults.latency_jump = true;
+    select_fault(FaultKind::latency_jump, options.faults);
     return std::get<SetLatency>(generate_faults(options).faults.at(0).fault).model.mean;
   };
   TestOptions matrix = usual();
-  matrix.latency_matrix =
+  matrix.environment.latency_matrix =
       std::make_shared<LatencyMatrix>(parse_latency_matrix("regions a b\na 1ms 2s\nb 3s 1ms\n"));
   EXPECT_EQ(jump(matrix), seconds(6));
 
   TestOptions replay = usual();
-  replay.latency_replay = std::make_shared<LatencyReplay>(
-      parse_latency_replay("sent_ms,delay_ms\n0,4000\n1,5\n", replay.nodes));
+  replay.environment.latency_replay = std::make_shared<LatencyReplay>(
+      parse_latency_replay("sent_ms,delay_ms\n0,4000\n1,5\n", replay.load.nodes));
   EXPECT_EQ(jump(replay), seconds(8));
 
   TestOptions slow = usual();
-  slow.latency = longest_latency / 2;
+  slow.environment.latency = longest_latency / 2;
   EXPECT_EQ(jump(slow), longest_latency);
 }
 
 TEST(FaultGenerator, AStallThatIsTooLongForAScheduleConsistsOfOverlappingOnes) {
   TestOptions options = usual();
-  options.time_limit = std::chrono::hours(20);
-  options.faults.stall = std::chrono::minutes(200);
+  options.load.time_limit = std::chrono::hours(20);
+  select_fault(FaultKind::stall, options.faults, std::chrono::minutes(200));
   const Scenario scenario = generate_faults(options);
   const Duration start = scenario.faults.at(0).at;
   Duration end = start + milliseconds(1);
@@ -228,13 +229,13 @@ TEST(FaultGenerator, AStallThatIsTooLongForAScheduleConsistsOfOverlappingOnes) {
     EXPECT_LT(at, end);
     end = at + length;
   }
-  EXPECT_EQ(end - start, options.faults.stall);
+  EXPECT_EQ(end - start, length_of(FaultKind::stall, options.faults));
 }
 
 TEST(FaultGenerator, OneNodeHasNoLinksToCut) {
   TestOptions options = usual();
-  options.nodes = numbered_nodes(1);
-  options.faults.one_way = true;
+  options.load.nodes = numbered_nodes(1);
+  select_fault(FaultKind::one_way, options.faults);
   EXPECT_TRUE(generate_faults(options).faults.empty());
 }
 

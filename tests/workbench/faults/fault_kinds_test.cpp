@@ -37,19 +37,21 @@ TEST(FaultKinds, EachSelectedKindGivesFaultsThatAScheduleCanHold) {
   for (const FaultRow& row : fault_rows()) {
     if (row.random.help.empty()) continue;
     TestOptions options;
-    options.nemesis_interval = std::chrono::seconds(2);
-    if (row.hosts != FaultHosts::sandbox) options.journal_sync = std::chrono::milliseconds(1);
-    EXPECT_FALSE(is_selected(row, options)) << row.name;
-    select_fault(row.kind, options);
-    EXPECT_TRUE(is_selected(row, options)) << row.name;
+    options.faults.interval = std::chrono::seconds(2);
+    if (row.hosts != FaultHosts::sandbox)
+      options.environment.journal_sync = std::chrono::milliseconds(1);
+    EXPECT_FALSE(is_selected(row.kind, options.faults)) << row.name;
+    select_fault(row.kind, options.faults);
+    EXPECT_TRUE(is_selected(row.kind, options.faults)) << row.name;
     const Scenario scenario = generate_faults(options);
     EXPECT_FALSE(scenario.faults.empty()) << row.name;
-    const std::string text = to_text(scenario, options.nodes);
+    const std::string text = to_text(scenario, options.load.nodes);
     // Free blocks on a full disk are newer than that kind.
     const int version = row.kind == FaultKind::disk_full ? 7 : row.schedule_version;
     EXPECT_THAT(text, testing::StartsWith(scenario_header_of(version))) << row.name;
-    EXPECT_EQ(parse_scenario(text, {.nodes = options.nodes, .time_limit = options.time_limit}),
-              scenario)
+    EXPECT_EQ(
+        parse_scenario(text, {.nodes = options.load.nodes, .time_limit = options.load.time_limit}),
+        scenario)
         << row.name;
   }
 }
@@ -64,10 +66,27 @@ TEST(FaultKinds, AKindWhoseDrawHasAnEndRecurs) {
   }
 }
 
-TEST(FaultKinds, AnUnknownNameInTheOptionsIsAnError) {
-  TestOptions options;
-  options.faults.more = {"congestoin"};
-  EXPECT_THROW(generate_faults(options), std::invalid_argument);
+TEST(FaultKinds, KillsHaveTwoDistributionsThatATestCanCombine) {
+  FaultOptions faults;
+  select_nemesis(FaultKind::kill, faults);
+  select_nemesis(FaultKind::partition, faults);
+  EXPECT_TRUE(faults.has(FaultKind::kill) && is_nemesis(FaultKind::kill, faults));
+  EXPECT_FALSE(is_selected(FaultKind::kill, faults));
+  EXPECT_TRUE(is_selected(FaultKind::partition, faults));
+  select_fault(FaultKind::kill, faults);
+  EXPECT_TRUE(is_selected(FaultKind::kill, faults) && is_nemesis(FaultKind::kill, faults));
+  clear_nemesis(faults);
+  EXPECT_EQ(faults.kinds, (FaultSettings{{FaultKind::kill, {}}}));
+}
+
+TEST(FaultKinds, AValueReplacesTheDefaultAndZeroRemovesTheKind) {
+  FaultOptions faults;
+  select_fault(FaultKind::loss, faults);
+  EXPECT_EQ(probability_of(FaultKind::loss, faults), usual_loss);
+  select_fault(FaultKind::loss, faults, 0.5);
+  EXPECT_EQ(probability_of(FaultKind::loss, faults), 0.5);
+  select_fault(FaultKind::loss, faults, 0.0);
+  EXPECT_FALSE(faults.has(FaultKind::loss));
 }
 
 }  // namespace

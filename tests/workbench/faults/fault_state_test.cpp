@@ -17,8 +17,8 @@ using Component = std::vector<std::uint32_t>;
 struct FaultStateTest : testing::Test {
   static TestOptions five_nodes() {
     TestOptions options;
-    options.nodes = numbered_nodes(5);
-    options.latency = milliseconds(100);
+    options.load.nodes = numbered_nodes(5);
+    options.environment.latency = milliseconds(100);
     return options;
   }
 

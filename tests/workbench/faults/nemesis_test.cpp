@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/faults/fault_kinds.h"
+
 namespace bruit::workbench::nemesis_test {
 namespace {
 
@@ -49,9 +51,9 @@ struct Fixture {
 
 TestOptions partitions(std::uint64_t seed = 1) {
   TestOptions options;
-  options.partition = true;
-  options.nemesis_interval = seconds(10);
-  options.time_limit = seconds(100'000);
+  select_fault(FaultKind::partition, options.faults);
+  options.faults.interval = seconds(10);
+  options.load.time_limit = seconds(100'000);
   options.seed = seed;
   return options;
 }
@@ -115,7 +117,7 @@ TEST(Nemesis, DrawsEveryShapeEquallyOften) {
 
 TEST(Nemesis, RecordsEveryActAsTwoEntriesLikeJepsen) {
   TestOptions options = partitions();
-  options.time_limit = seconds(1);
+  options.load.time_limit = seconds(1);
   Fixture fixture(options);
   fixture.nemesis.start(Fixture::begin);
   fixture.nemesis.finish(Fixture::begin + seconds(2));
@@ -137,13 +139,14 @@ TEST(Nemesis, RecordsEveryActAsTwoEntriesLikeJepsen) {
 TEST(Nemesis, CutsExactlyWhatItRecords) {
   Fixture fixture(partitions(4));
   fixture.nemesis.start(Fixture::begin);
-  Grudge grudge(fixture.options.nodes.size());
+  Grudge grudge(fixture.options.load.nodes.size());
   for (std::uint32_t node = 0; node < grudge.size(); ++node) {
     for (std::uint32_t peer = 0; peer < grudge.size(); ++peer) {
       if (fixture.state.conditions().cuts.contains(peer, node)) grudge[node].push_back(peer);
     }
   }
-  EXPECT_EQ(std::get<Edn>(fixture.history.ops[1].value), to_edn(grudge, fixture.options.nodes));
+  EXPECT_EQ(std::get<Edn>(fixture.history.ops[1].value),
+            to_edn(grudge, fixture.options.load.nodes));
 }
 
 TEST(Nemesis, HealsAtTheEndEvenIfNothingIsCut) {
@@ -162,7 +165,7 @@ TEST(Nemesis, HealsAtTheEndEvenIfNothingIsCut) {
 
 TEST(Nemesis, StopsWithTheTimeLimit) {
   TestOptions options = partitions();
-  options.time_limit = seconds(35);
+  options.load.time_limit = seconds(35);
   for (options.seed = 0; options.seed < 50; ++options.seed) {
     Fixture fixture(options);
     fixture.run();

@@ -8,7 +8,7 @@
 #include <set>
 
 #include "bruit/workbench/history/edn.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench::partition_test {
 namespace {

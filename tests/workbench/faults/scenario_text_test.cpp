@@ -10,7 +10,8 @@
 #include <vector>
 
 #include "bruit/workbench/faults/fault_generator.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/faults/fault_kinds.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench::scenario_text_test {
 namespace {
@@ -146,12 +147,12 @@ TEST_F(ScenarioText, OperationsSurviveTooAndNoneIsNotTheSameAsAnEmptyLoad) {
 
 TEST_F(ScenarioText, WhatTheGeneratorDrawsSurvivesForManySeeds) {
   TestOptions options;
-  options.nodes = names_;
-  options.time_limit = seconds(20);
-  options.nemesis_interval = seconds(1);
-  options.latency = milliseconds(7);
-  options.partition = true;
-  options.faults = {true, 0.05, 0.02, true, true, true, true, true};
+  options.load.nodes = names_;
+  options.load.time_limit = seconds(20);
+  options.faults.interval = seconds(1);
+  options.environment.latency = milliseconds(7);
+  select_fault(FaultKind::partition, options.faults);
+  options.faults.kinds.merge(chaos());
   for (options.seed = 0; options.seed < 200; ++options.seed) {
     const Scenario scenario = generate_faults(options);
     ASSERT_GT(scenario.faults.size(), 5U);

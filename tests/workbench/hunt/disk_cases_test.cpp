@@ -7,6 +7,7 @@
 
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/findings/aim_words.h"
 #include "bruit/workbench/hunt/aims/aimed_tests.h"
@@ -105,8 +106,8 @@ TEST(DiskCases, EachErrorEndsWithAPowerCutAndMeetsNoKill) {
   HuntPlan plan = plan_with({FaultKind::kill, FaultKind::disk_full, FaultKind::disk_error});
   plan.time_scale = TimeScale{.start = milliseconds(500), .unit = milliseconds(500)};
   TestOptions options;
-  options.nemesis_kill = true;
-  select_fault(FaultKind::disk_error, options);
+  select_nemesis(FaultKind::kill, options.faults);
+  select_fault(FaultKind::disk_error, options.faults);
   int with_disk_fault = 0;
   for (std::uint64_t number = 0; number < 200; ++number) {
     options.seed = number;

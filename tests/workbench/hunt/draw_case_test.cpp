@@ -52,7 +52,7 @@ TEST(DrawCase, LongTestsAndTheirSmallerCasesCanBeReadBack) {
       const auto names = numbered_nodes(each.nodes);
       EXPECT_EQ(
           parse_scenario(schedule_of(each), {names, each.clients, each.time_limit, each.workload}),
-          *options_of(each).scenario);
+          *options_of(each).faults.scenario);
     }
   }
   EXPECT_THAT(node_counts, testing::ElementsAre(3, 5));
@@ -209,7 +209,7 @@ TEST(DrawCase, HasFaultsOfClocksAndLongOutagesOnlyInVirtualTime) {
     const HuntCase test = draw_case(plan, number);
     const Scenario read = parse_scenario(
         schedule_of(test), {numbered_nodes(test.nodes), test.clients, test.time_limit});
-    EXPECT_EQ(read, test.has_schedule() ? *options_of(test).scenario : Scenario());
+    EXPECT_EQ(read, test.has_schedule() ? *options_of(test).faults.scenario : Scenario());
     if (has_fault<StepClock, SetClockRate>(test.scenario)) with_clock_fault.insert(test.time);
     if (test.time_limit > quiet_period) with_long_outage.insert(test.time);
   }

@@ -78,12 +78,13 @@ struct Judged {
     Application application = application_with(keys, api_keys);
     application.flags = flags;
     TestOptions options;
-    options.workload = Workload::application;
-    options.nodes = application.host_names();
-    options.latency = latency;
-    options.application = std::make_shared<const Application>(std::move(application));
-    options.scenario = std::make_shared<const Scenario>(parse_scenario(
-        "scenario 8\n" + faults, {options.nodes, 1, application_time_max, options.workload}));
+    options.load.workload = Workload::application;
+    options.load.nodes = application.host_names();
+    options.environment.latency = latency;
+    options.environment.application = std::make_shared<const Application>(std::move(application));
+    options.faults.scenario = std::make_shared<const Scenario>(
+        parse_scenario("scenario 8\n" + faults,
+                       {options.load.nodes, 1, application_time_max, options.load.workload}));
     settle_application_test(options);
     FaultStory story(options);
     story.on_load(Time());
@@ -93,7 +94,7 @@ struct Judged {
         story.on_log_line(line->host, {LogSource::server}, line->text, Time(line->at));
       }
     };
-    for (const auto& [at, fault] : options.scenario->faults) {
+    for (const auto& [at, fault] : options.faults.scenario->faults) {
       log_until(at);
       story.on_fault(fault, Time(at));
     }

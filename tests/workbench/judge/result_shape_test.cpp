@@ -8,8 +8,8 @@
 #include "bruit/workbench/engine/virtual_time.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/judge/results.h"
-#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "workbench/golden_runs.h"
 
 namespace bruit::workbench::result_shape_test {
@@ -52,8 +52,8 @@ Edn results_of(std::string_view challenge, core::StrategyKind kind, std::uint64_
   core::StrategyOptions strategy;
   strategy.kind = kind;
   run_virtual(engine, *make_host({.test = options, .strategy = strategy}, engine.host_context()));
-  return compose_results(
-      check_workload(Workload::broadcast, engine.history(), engine.net(), options.availability));
+  return compose_results(check_workload(Workload::broadcast, engine.history(), engine.net(),
+                                        options.policy.availability));
 }
 
 TEST(ResultShape, OfAValidRunIsMaelstroms) {

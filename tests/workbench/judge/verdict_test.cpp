@@ -32,7 +32,7 @@ struct Circumstances {
 
 Verdict judge(Workload workload, const History& history, const Circumstances& given = {}) {
   TestOptions options;
-  options.workload = workload;
+  options.load.workload = workload;
   const CheckerResults checked = check_workload(workload, history, {}, NoAvailabilityGoal{});
   return judge({.options = options,
                 .history = history,

@@ -14,13 +14,13 @@ using testing::HasSubstr;
 
 TestOptions three_nodes() {
   TestOptions options;
-  options.nodes = numbered_nodes(3);
-  options.topology = Topology::line;
+  options.load.nodes = numbered_nodes(3);
+  options.load.topology = Topology::line;
   return options;
 }
 
 std::string encoded(Request::Kind kind, std::string_view value = {}) {
-  return encode_request({.kind = kind, .msg_id = 7, .element = 0}, three_nodes(), 1, value);
+  return encode_request({.kind = kind, .msg_id = 7, .element = 0}, three_nodes().load, 1, value);
 }
 
 TEST(EncodeRequest, WritesTheBodiesOfTheProtocol) {

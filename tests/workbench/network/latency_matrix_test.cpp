@@ -88,7 +88,7 @@ TEST(LatencyMatrix, DividesNodesEvenly) {
 struct MatrixNetwork : testing::Test, SimulatedNetwork {
   static TestOptions options() {
     TestOptions options = three_nodes(NetworkModel::ideal, 100);
-    options.latency_matrix = std::make_shared<const LatencyMatrix>(
+    options.environment.latency_matrix = std::make_shared<const LatencyMatrix>(
         parse_latency_matrix("regions a b c\na 1ms 2ms 3ms\nb 4ms 5ms 6ms\nc 7ms 8ms 9ms\n"));
     return options;
   }

@@ -54,10 +54,11 @@ TEST(LatencyReplay, NamesTheLineThatIsWrong) {
 TEST(LatencyReplay, DelaysTheMessagesOfASimulationByTheirSendTime) {
   SimulationOptions options;
   options.strategy.kind = core::StrategyKind::flood;
-  options.test.network = NetworkModel::ideal;
-  options.test.time_limit = 10s;
-  options.test.start_spread = 9s;  // the replay starts with the load, not with the nodes
-  options.test.latency_replay =
+  options.test.environment.network = NetworkModel::ideal;
+  options.test.load.time_limit = 10s;
+  options.test.environment.start_spread =
+      9s;  // the replay starts with the load, not with the nodes
+  options.test.environment.latency_replay =
       std::make_shared<const LatencyReplay>(parse("sent_ms,delay_ms\n0,7\n16000,90\n"));
   const SimulationQuantiles propagation = simulate(options).propagation.value();
   EXPECT_EQ(propagation.front(), 7ms);

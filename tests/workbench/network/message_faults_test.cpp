@@ -216,12 +216,12 @@ class RunLog final : public EventLog {
 SimulationOptions one_value(std::vector<TimedFault> faults) {
   SimulationOptions options;
   options.strategy.kind = core::StrategyKind::flood;
-  options.test.nodes = numbered_nodes(3);
-  options.test.concurrency = 3;
-  options.test.time_limit = seconds(5);
-  options.test.network = NetworkModel::ideal;
-  options.test.latency = milliseconds(100);
-  options.test.scenario = std::make_shared<const Scenario>(
+  options.test.load.nodes = numbered_nodes(3);
+  options.test.load.concurrency = 3;
+  options.test.load.time_limit = seconds(5);
+  options.test.environment.network = NetworkModel::ideal;
+  options.test.environment.latency = milliseconds(100);
+  options.test.faults.scenario = std::make_shared<const Scenario>(
       Scenario{std::move(faults), std::vector<TimedOperation>{{.at = seconds(1)}}});
   return options;
 }
@@ -302,7 +302,7 @@ class Greeter final : public PlainStrategy {
 
 TEST(RunWithMessageFaults, ThoseAtTimeZeroConcernWhatNodesSendBeforeTheLoad) {
   SimulationOptions options = one_value({{seconds(0), LoseMessage{{0, 1, 1}}}});
-  options.test.start_spread = seconds(2);  // the load begins when all have started
+  options.test.environment.start_spread = seconds(2);  // the load begins when all have started
   options.factory = factory_of<Greeter>();
   RunLog log;
   simulate(options, &log);

@@ -204,7 +204,7 @@ TEST_F(FaultyNetwork, ASlowHostTakesTimeForEveryMessage) {
 TEST(NetworkFaults, DrawFromAStreamOfTheirOwn) {
   const auto times = [](bool faulty) {
     TestOptions options = three_nodes(NetworkModel::ideal, 100);
-    options.latency_distribution = LatencyDistribution::exponential;
+    options.environment.latency_distribution = LatencyDistribution::exponential;
     SimulatedNetwork simulated(options);
     if (faulty) simulated.conditions.loss = 0.5;
     for (int i = 0; i < 100; ++i) simulated.send(0, n0, n1, std::to_string(i));
@@ -221,9 +221,9 @@ TEST(NetworkFaults, DrawFromAStreamOfTheirOwn) {
 
 TEST(Regions, AddTheirLatencyBetweenThem) {
   TestOptions options = three_nodes(NetworkModel::ideal, 10);
-  options.nodes = numbered_nodes(4);
-  options.regions = 2;
-  options.region_latency = milliseconds(50);
+  options.load.nodes = numbered_nodes(4);
+  options.environment.regions = 2;
+  options.environment.region_latency = milliseconds(50);
   SimulatedNetwork simulated(options);
   simulated.send(0, Endpoint::node(0), Endpoint::node(1), "within");
   simulated.send(0, Endpoint::node(3), Endpoint::node(2), "within too");

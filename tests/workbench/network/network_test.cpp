@@ -176,7 +176,7 @@ TEST_F(IdealNetwork, KeepsTheOrderOfSendingAtEqualDeadlines) {
 // One-way latencies as drawn, in milliseconds.
 std::vector<double> drawn_latencies(LatencyDistribution distribution, std::uint64_t seed = 1) {
   TestOptions options = three_nodes(NetworkModel::ideal, 100);
-  options.latency_distribution = distribution;
+  options.environment.latency_distribution = distribution;
   options.seed = seed;
   SimulatedNetwork simulated(options);
   for (int i = 0; i < 20'000; ++i) simulated.send(0, n0, n1, {});
@@ -222,7 +222,7 @@ TEST(Latency, OfZeroIsZeroInEveryDistribution) {
   for (const auto distribution : {LatencyDistribution::constant, LatencyDistribution::uniform,
                                   LatencyDistribution::exponential}) {
     TestOptions options = three_nodes(NetworkModel::maelstrom, 0);
-    options.latency_distribution = distribution;
+    options.environment.latency_distribution = distribution;
     SimulatedNetwork simulated(options);
     simulated.send(5, n0, n1, "now");
     simulated.run_until(1000);

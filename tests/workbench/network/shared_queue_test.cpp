@@ -13,7 +13,7 @@ using Seen = SimulatedNetwork::Seen;
 // A message takes 10 ms to pass the queue, and then travels for 100 ms.
 TestOptions limited() {
   TestOptions options = three_nodes(NetworkModel::ideal, 100);
-  options.capacity = 100;
+  options.environment.capacity = 100;
   return options;
 }
 

@@ -25,9 +25,9 @@ inline Time at(double ms) {
 
 inline TestOptions three_nodes(NetworkModel model, int latency_ms) {
   TestOptions options;
-  options.nodes = numbered_nodes(3);
-  options.network = model;
-  options.latency = std::chrono::milliseconds(latency_ms);
+  options.load.nodes = numbered_nodes(3);
+  options.environment.network = model;
+  options.environment.latency = std::chrono::milliseconds(latency_ms);
   return options;
 }
 

@@ -122,11 +122,11 @@ TEST(Services, WhatTheyLeaveToChanceFollowsFromTheSeed) {
 
 // Sees what is delivered to whom.
 struct ServiceNetwork : testing::Test, NetworkObserver {
-  explicit ServiceNetwork() { options.latency = milliseconds(100); }
+  explicit ServiceNetwork() { options.environment.latency = milliseconds(100); }
 
   void on_deliver(Packet&& packet, Time now) override {
-    delivered.push_back(name_of(packet.source, options) + " to " +
-                        name_of(packet.destination, options) + " at " +
+    delivered.push_back(name_of(packet.source, options.load) + " to " +
+                        name_of(packet.destination, options.load) + " at " +
                         std::to_string((now - Time{}) / milliseconds(1)));
   }
   void run(Network& network) {
@@ -183,8 +183,8 @@ TEST_F(ServiceNetwork, MessagesToServicesCanBeLost) {
 
 // Which a node may say in their names.
 TEST_F(ServiceNetwork, WhatServicesSayToEachOtherTakesTheLatencyToo) {
-  options.nodes = numbered_nodes(2);
-  options.latency_matrix = std::make_shared<const LatencyMatrix>(
+  options.load.nodes = numbered_nodes(2);
+  options.environment.latency_matrix = std::make_shared<const LatencyMatrix>(
       parse_latency_matrix("regions a b\na 7ms 20ms\nb 20ms 9ms\n"));
   Conditions conditions = FaultState(options).conditions();
   Network network(options, conditions, queue, *this);
@@ -195,8 +195,8 @@ TEST_F(ServiceNetwork, WhatServicesSayToEachOtherTakesTheLatencyToo) {
 }
 
 TEST_F(ServiceNetwork, AServiceStandsInEveryRegion) {
-  options.regions = 5;
-  options.region_latency = milliseconds(50);
+  options.environment.regions = 5;
+  options.environment.region_latency = milliseconds(50);
   Conditions conditions = FaultState(options).conditions();
   Network network(options, conditions, queue, *this);
   network.send(Time{}, Endpoint::node(0), store, body_of("{}"));

@@ -1,4 +1,4 @@
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,6 +7,8 @@
 #include <array>
 #include <string>
 #include <vector>
+
+#include "bruit/workbench/faults/scenario.h"
 
 namespace bruit::workbench::options_test {
 namespace {
@@ -20,16 +22,16 @@ constexpr std::array all_topologies{Topology::line,  Topology::grid,  Topology::
 
 TEST(Options, HaveMaelstromsDefaults) {
   const TestOptions options;
-  EXPECT_THAT(options.nodes, ElementsAre("n1", "n2", "n3", "n4", "n5"));
-  EXPECT_EQ(options.rate, 5);
-  EXPECT_EQ(options.time_limit, std::chrono::seconds(60));
-  EXPECT_EQ(options.concurrency, 5U);
-  EXPECT_EQ(options.latency, Duration::zero());
-  EXPECT_EQ(options.latency_distribution, LatencyDistribution::constant);
-  EXPECT_EQ(options.topology, Topology::grid);
-  EXPECT_FALSE(options.partition);
-  EXPECT_EQ(options.nemesis_interval, std::chrono::seconds(10));
-  EXPECT_EQ(options.network, NetworkModel::maelstrom);
+  EXPECT_THAT(options.load.nodes, ElementsAre("n1", "n2", "n3", "n4", "n5"));
+  EXPECT_EQ(options.load.rate, 5);
+  EXPECT_EQ(options.load.time_limit, std::chrono::seconds(60));
+  EXPECT_EQ(options.load.concurrency, 5U);
+  EXPECT_EQ(options.environment.latency, Duration::zero());
+  EXPECT_EQ(options.environment.latency_distribution, LatencyDistribution::constant);
+  EXPECT_EQ(options.load.topology, Topology::grid);
+  EXPECT_FALSE(options.faults.has(FaultKind::partition));
+  EXPECT_EQ(options.faults.interval, std::chrono::seconds(10));
+  EXPECT_EQ(options.environment.network, NetworkModel::maelstrom);
 }
 
 TEST(Options, NumberedNodesCountFromZero) {

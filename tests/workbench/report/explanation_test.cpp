@@ -10,11 +10,11 @@
 #include <string>
 
 #include "bruit/workbench/check/set/set_full.h"
-#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/report/explanation_text.h"
+#include "bruit/workbench/report/read_run.h"
 #include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
-#include "bruit/workbench/report/read_run.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::report::explanation_test {
 namespace {
@@ -263,7 +263,7 @@ TEST(Explanation, OfEveryValueAgreesWithTheChecker) {
     SimulationOptions options{.test = find_challenge("3c")->options, .strategy = {}};
     options.strategy.kind = kind;
     options.test.seed = 3;
-    options.test.latency = milliseconds(50);
+    options.test.environment.latency = milliseconds(50);
     std::stringstream file;
     TraceWriter writer(file, options.test);
     const SimulationResult run = simulate(options, &writer);

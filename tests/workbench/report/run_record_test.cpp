@@ -9,10 +9,10 @@
 #include <fstream>
 #include <sstream>
 
-#include "bruit/workbench/workloads/challenge.h"
+#include "bruit/workbench/report/read_run.h"
 #include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
-#include "bruit/workbench/report/read_run.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::report::run_record_test {
 namespace {
@@ -105,7 +105,7 @@ TEST(RunRecord, CarriesOnlyValuesThatAClientBroadcast) {
 TEST(RunRecord, TakesWhatSimulatedNodesShowInsteadAndNamesTheMessageThatBroughtIt) {
   SimulationOptions options{.test = find_challenge("3b")->options, .strategy = {}};
   options.strategy.kind = core::StrategyKind::flood;
-  options.test.latency = milliseconds(20);
+  options.test.environment.latency = milliseconds(20);
   std::stringstream file;
   TraceWriter writer(file, options.test);
   const SimulationResult result = simulate(options, &writer);

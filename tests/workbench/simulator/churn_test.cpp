@@ -12,6 +12,7 @@
 #include "bruit/core/wire/binary_codec.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/faults/smaller_scenario.h"
@@ -30,19 +31,20 @@ constexpr std::uint64_t seeds = 25;
 
 SimulationOptions six_nodes(std::uint64_t seed, bool has_journals) {
   SimulationOptions options{.test = {}, .strategy = {}};
-  options.test.nodes = numbered_nodes(6);
-  options.test.concurrency = 6;
-  options.test.rate = 10;
-  options.test.latency = 50ms;
-  options.test.time_limit = 30s;
+  options.test.load.nodes = numbered_nodes(6);
+  options.test.load.concurrency = 6;
+  options.test.load.rate = 10;
+  options.test.environment.latency = 50ms;
+  options.test.load.time_limit = 30s;
   options.test.seed = seed;
-  if (has_journals) options.test.journal_sync = 2ms;
+  if (has_journals) options.test.environment.journal_sync = 2ms;
   return options;
 }
 
 Scenario parse(const std::string& body, const TestOptions& test) {
-  return parse_scenario_body(
-      body, {.nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit});
+  return parse_scenario_body(body, {.nodes = test.load.nodes,
+                                    .clients = test.load.concurrency,
+                                    .time_limit = test.load.time_limit});
 }
 
 // Adds the schedule to the faults that the options generate.
@@ -50,12 +52,14 @@ SimulationOptions with_schedule(SimulationOptions options, const std::string& bo
   Scenario scenario = parse(body, options.test);
   for (TimedFault& fault : generate_faults(options.test).faults) scenario.faults.push_back(fault);
   sort_by(scenario.faults, &TimedFault::at);
-  options.test.scenario = std::make_shared<const Scenario>(std::move(scenario));
+  options.test.faults.scenario = std::make_shared<const Scenario>(std::move(scenario));
   return options;
 }
 
 SimulationOptions on_poor_links(SimulationOptions options) {
-  options.test.faults = {.loss = 0.05, .duplication = 0.02, .reorder = true};
+  select_fault(FaultKind::loss, options.test.faults, 0.05);
+  select_fault(FaultKind::duplicate, options.test.faults, 0.02);
+  select_fault(FaultKind::reorder, options.test.faults);
   return options;
 }
 
@@ -107,10 +111,11 @@ TEST_P(Churn, WithChaosBreaksNoInvariant) {
   const std::array<core::Retention, 3> retentions{{{}, {.age_max = 3s}, {.horizon = 10s}}};
   for (std::uint64_t seed = 0; seed < 2 * seeds; ++seed) {
     SimulationOptions options = six_nodes(seed, GetParam());
-    options.test.faults = chaos();
-    options.test.faults.churn = options.test.partition = true;
+    options.test.faults.kinds.merge(chaos());
+    select_fault(FaultKind::churn, options.test.faults);
+    select_fault(FaultKind::partition, options.test.faults);
     options.strategy.rounds.retention = retentions.at(seed % retentions.size());
-    options.test.remove_after = seed % 2 == 0 ? 4s : 60s;
+    options.test.environment.remove_after = seed % 2 == 0 ? 4s : 60s;
     const SimulationResult result = simulate(options);
     EXPECT_TRUE(result.passed()) << "seed " << seed << ": " << describe_failure(result);
   }
@@ -136,7 +141,7 @@ TEST_P(Churn, HalvesThatRemovedEachOtherReunite) {
   for (std::uint64_t seed = 0; seed < seeds; ++seed) {
     RosterLog log(20s);
     auto options = with_schedule(on_poor_links(six_nodes(seed, GetParam())), schedule);
-    options.test.remove_after = 5s;
+    options.test.environment.remove_after = 5s;
     expect_no_loss(simulate(options, &log));
     EXPECT_TRUE(log.removed.contains({0, 3}) && log.removed.contains({3, 0}));
   }
@@ -161,7 +166,7 @@ TEST_P(Churn, ValuesSurviveTheReplacementOfAllMembers) {
 TEST_P(Churn, AnIsolatedMemberLeavesOnlyAfterItHasHandedItsValuesOver) {
   auto options = with_schedule(six_nodes(0, GetParam()),
                                "2s cut n3 <-> n0,n1,n2,n4,n5\n15s leave n3\n3s client 3 broadcast");
-  options.test.remove_after = 5s;
+  options.test.environment.remove_after = 5s;
   RosterLog log;
   const SimulationResult result = simulate(options, &log);
   EXPECT_EQ(result.invariants.total() + result.invariants.died, 0U) << describe_failure(result);
@@ -179,7 +184,7 @@ TEST_P(Churn, CountsAValueWhoseOnlyHolderNeverReturns) {
 TEST_P(Churn, ANewMemberAtTheAddressOfASeedIsFoundAtOnce) {
   // n1 lists the former member of n0, its only seed, and the new one knows no other member.
   SimulationOptions options = six_nodes(0, GetParam());
-  options.test.nodes = numbered_nodes(2);
+  options.test.load.nodes = numbered_nodes(2);
   options.expectations.convergence = 5s;
   expect_no_loss(simulate(with_schedule(options, "2s kill n0\n4s join n0\n3s client 1 broadcast")));
 }
@@ -203,10 +208,10 @@ TEST(ChurnSchedule, IsWrittenAsVersion2AndReadBack) {
   const TestOptions test = six_nodes(0, false).test;
   const Scenario scenario = parse("1s leave n1\n2s join n1\n3s Remove n2 by n4\n4s move n0", test);
   EXPECT_EQ(scenario.faults[2].fault, Fault(RemoveMember{.node = 4, .removed = 2}));
-  const std::string text = to_text(scenario, test.nodes);
+  const std::string text = to_text(scenario, test.load.nodes);
   EXPECT_TRUE(text.starts_with("scenario 2\n"));
-  EXPECT_EQ(parse_scenario(text, {.nodes = test.nodes, .time_limit = 1min}), scenario);
-  EXPECT_TRUE(to_text(parse("1s kill n1", test), test.nodes).starts_with("scenario 1\n"));
+  EXPECT_EQ(parse_scenario(text, {.nodes = test.load.nodes, .time_limit = 1min}), scenario);
+  EXPECT_TRUE(to_text(parse("1s kill n1", test), test.load.nodes).starts_with("scenario 1\n"));
   for (const char* line : {"1s left n1", "1s remove n1", "1s remove n1 by n1", "1s join"}) {
     EXPECT_THROW(parse(line, test), ScenarioError) << line;
   }
@@ -221,7 +226,7 @@ TEST(ChurnExplorer, FindsNothingInOneChangeOfTheMembership) {
     ExploreOptions options;
     options.simulation = six_nodes(0, true);
     options.kinds = {{set_of(kind), 1}};
-    options.simulation.test.nodes = numbered_nodes(3);
+    options.simulation.test.load.nodes = numbered_nodes(3);
     options.placements = {Placement::three};
     const Exploration found = explore(options);
     EXPECT_GT(found.runs(), 10U) << to_string(kind);
@@ -276,10 +281,10 @@ class DailyLog final : public EventLog {
 
 TEST(ChurnSlow, AWeekLeavesRostersAndMessagesBounded) {
   SimulationOptions options = six_nodes(0, true);
-  options.test.time_limit = 7 * 24h;
-  options.test.rate = 0.02;
-  options.test.faults.churn = true;
-  options.test.nemesis_interval = 20min;  // a change every five minutes
+  options.test.load.time_limit = 7 * 24h;
+  options.test.load.rate = 0.02;
+  select_fault(FaultKind::churn, options.test.faults);
+  options.test.faults.interval = 20min;  // a change every five minutes
   options.strategy.rounds.retention.horizon = 3h;
   options.only_invariants = true;
   options.expectations.idle_rate = 1;
@@ -295,7 +300,7 @@ TEST(ChurnSlow, AWeekLeavesRostersAndMessagesBounded) {
                                                     std::to_string(records) + " records, " +
                                                     std::to_string(messages) + " messages");
     EXPECT_GT(records, core::roster::Roster::gone_max);
-    EXPECT_LE(records, core::roster::Roster::gone_max + 3 * options.test.nodes.size());
+    EXPECT_LE(records, core::roster::Roster::gone_max + 3 * options.test.load.nodes.size());
     EXPECT_LE(bytes, second.bytes * 5 / 4);
     EXPECT_LE(messages, second.messages * 5 / 4);
   }

@@ -21,10 +21,10 @@ using testing::StartsWith;
 // Five nodes of `rounds` send about 20 messages per second under this load.
 SimulationOptions five_nodes(std::uint32_t capacity) {
   SimulationOptions options{.test = {}, .strategy = {}};
-  options.test.rate = 20;
-  options.test.latency = 100ms;
-  options.test.time_limit = 90s;
-  options.test.capacity = capacity;
+  options.test.load.rate = 20;
+  options.test.environment.latency = 100ms;
+  options.test.load.time_limit = 90s;
+  options.test.environment.capacity = capacity;
   return options;
 }
 
@@ -64,7 +64,7 @@ class Amplifier final : public core::Strategy {
 
 SimulationOptions amplifiers(std::uint32_t capacity) {
   SimulationOptions options = five_nodes(capacity);
-  options.test.scenario = std::make_shared<const Scenario>(parse("5s stall 3s"));
+  options.test.faults.scenario = std::make_shared<const Scenario>(parse("5s stall 3s"));
   options.factory = [](const core::StrategyOptions& strategy, const core::Members& members,
                        Time start) {
     return std::make_unique<Amplifier>(strategy, members, start);
@@ -95,20 +95,20 @@ TEST(Congestion, IsOnlyMeasuredIfTheCapacityIsNotAmple) {
 
 TEST(Congestion, ALightLoadAlsoNeedsACapacityForItsProbes) {
   SimulationOptions options = five_nodes(250);
-  options.test.nodes = numbered_nodes(25);
-  options.test.rate = 0.1;
+  options.test.load.nodes = numbered_nodes(25);
+  options.test.load.rate = 0.1;
   EXPECT_FALSE(expectations_of(options).has_ample_capacity);
-  options.test.capacity = 1000;
+  options.test.environment.capacity = 1000;
   EXPECT_TRUE(expectations_of(options).has_ample_capacity);
 }
 
 TEST(Congestion, EndsSoonAfterTheFaultForRoundsAndForMembers) {
   for (const bool is_open : {false, true}) {
     SimulationOptions options = five_nodes(1000);
-    options.test.keys = is_open;
-    options.test.rate = 10;
-    options.test.time_limit = 35s;
-    options.test.scenario =
+    options.test.load.keys = is_open;
+    options.test.load.rate = 10;
+    options.test.load.time_limit = 35s;
+    options.test.faults.scenario =
         std::make_shared<const Scenario>(parse("5s capacity 5/s\n20s capacity usual"));
     const SimulationResult result = simulate(options);
     EXPECT_TRUE(result.passed()) << describe_failure(result);
@@ -125,7 +125,7 @@ TEST(Congestion, IsNotMeasuredWithoutAQueue) {
 
 TEST(Congestion, IsAmongAllFaultsAndNeverRaisesTheCapacity) {
   TestOptions test = five_nodes(12).test;
-  test.faults = all_faults();
+  test.faults.kinds.merge(all_faults());
   const Scenario scenario = generate_faults(test);
   EXPECT_TRUE(has_fault<SetCapacity>(scenario));
   for (const auto& [at, fault] : scenario.faults) {

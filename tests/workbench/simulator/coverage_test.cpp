@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/simulator/explore.h"
 
 namespace bruit::workbench::coverage_test {
@@ -25,8 +26,8 @@ void explore_everything(const core::StrategyOptions& strategy, std::uint32_t nod
                         std::vector<KindLimit> kinds = any_kind(1), unsigned deviations = 1) {
   ExploreOptions options;
   options.simulation.strategy = strategy;
-  options.simulation.test.nodes = numbered_nodes(nodes);
-  options.simulation.test.latency = milliseconds(100);
+  options.simulation.test.load.nodes = numbered_nodes(nodes);
+  options.simulation.test.environment.latency = milliseconds(100);
   options.placements = std::move(placements);
   options.kinds = std::move(kinds);
   options.deviations = deviations;
@@ -52,18 +53,18 @@ void simulate_chaos(std::uint32_t nodes, std::uint32_t fan_out, double rate, std
   options.strategy.rounds.fan_out = fan_out;
   options.strategy.rounds.budget = {.worst = milliseconds(600), .median = milliseconds(400)};
   TestOptions& test = options.test;
-  test.nodes = numbered_nodes(nodes);
-  test.concurrency = nodes;
-  test.latency = milliseconds(100);
-  test.rate = rate;
-  test.time_limit = seconds(60);
+  test.load.nodes = numbered_nodes(nodes);
+  test.load.concurrency = nodes;
+  test.environment.latency = milliseconds(100);
+  test.load.rate = rate;
+  test.load.time_limit = seconds(60);
   test.seed = seed;
-  test.faults.loss = 0.05;
-  test.faults.one_way = true;
-  test.faults.reorder = seed == 0;
-  test.faults.pause = true;
-  test.faults.kill = true;
-  test.partition = true;
+  select_fault(FaultKind::loss, test.faults, 0.05);
+  select_fault(FaultKind::one_way, test.faults);
+  if (seed == 0) select_fault(FaultKind::reorder, test.faults);
+  select_fault(FaultKind::pause, test.faults);
+  select_fault(FaultKind::kill, test.faults);
+  select_fault(FaultKind::partition, test.faults);
   simulate(options);
 }
 
@@ -71,14 +72,15 @@ void simulate_chaos(std::uint32_t nodes, std::uint32_t fan_out, double rate, std
 void simulate_members(std::uint64_t seed, bool has_keys = false) {
   SimulationOptions options;
   TestOptions& test = options.test;
-  test.latency = milliseconds(20);
-  test.rate = 20;
-  test.time_limit = seconds(20);
-  test.nemesis_interval = seconds(6);
+  test.environment.latency = milliseconds(20);
+  test.load.rate = 20;
+  test.load.time_limit = seconds(20);
+  test.faults.interval = seconds(6);
   test.seed = seed;
-  test.faults = all_faults();
-  test.partition = test.random_options = true;
-  test.keys = has_keys;
+  test.faults.kinds.merge(all_faults());
+  select_fault(FaultKind::partition, test.faults);
+  test.environment.random_options = true;
+  test.load.keys = has_keys;
   simulate(options);
 }
 

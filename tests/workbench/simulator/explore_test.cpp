@@ -27,8 +27,8 @@ ExploreOptions cluster(core::StrategyKind kind, std::uint32_t nodes, unsigned de
                        std::vector<Placement> placements = {Placement::one}) {
   ExploreOptions options;
   options.simulation.strategy.kind = kind;
-  options.simulation.test.nodes = numbered_nodes(nodes);
-  options.simulation.test.latency = milliseconds(100);
+  options.simulation.test.load.nodes = numbered_nodes(nodes);
+  options.simulation.test.environment.latency = milliseconds(100);
   options.placements = std::move(placements);
   options.deviations = deviations;
   options.kinds = any_kind(deviations);
@@ -54,7 +54,7 @@ std::vector<KindLimit> only(std::vector<DeviationKind> kinds, unsigned most) {
 // The faults and values of each, as in a scenario file.
 std::vector<std::string> all_patterns(const ExploreOptions& options) {
   std::vector<std::string> texts;
-  const auto nodes = static_cast<std::uint32_t>(options.simulation.test.nodes.size());
+  const auto nodes = static_cast<std::uint32_t>(options.simulation.test.load.nodes.size());
   const Deviations deviations(nodes);
   list_patterns(options, [&](Placement placement, const Pattern& pattern) {
     Scenario scenario{deviations.faults(pattern), std::vector<TimedOperation>()};
@@ -245,9 +245,10 @@ TEST(Explorer, WritesAPatternThatASimulationReplays) {
     const FoundPattern found = describe(options, Placement::one, pattern);
     SimulationOptions again = found.options;
     const TestOptions& test = again.test;
-    again.test.scenario = std::make_shared<const Scenario>(parse_scenario(
-        to_text(*test.scenario, test.nodes),
-        {.nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit}));
+    again.test.faults.scenario = std::make_shared<const Scenario>(parse_scenario(
+        to_text(*test.faults.scenario, test.load.nodes), {.nodes = test.load.nodes,
+                                                          .clients = test.load.concurrency,
+                                                          .time_limit = test.load.time_limit}));
     const SimulationResult result = simulate(again);
     ASSERT_TRUE(failure_in(result).has_value());
     const std::string kind(to_string(*failure_in(result)));
@@ -563,14 +564,14 @@ TEST(Explorer, RefusesWhatItCannotSearch) {
     }
     return std::string("nothing");
   };
-  EXPECT_THAT(refusal([](auto& o) { o.simulation.test.nodes = numbered_nodes(1); }),
+  EXPECT_THAT(refusal([](auto& o) { o.simulation.test.load.nodes = numbered_nodes(1); }),
               HasSubstr("1 nodes; expected 2 to 10"));
-  EXPECT_THAT(refusal([](auto& o) { o.simulation.test.nodes = numbered_nodes(11); }),
+  EXPECT_THAT(refusal([](auto& o) { o.simulation.test.load.nodes = numbered_nodes(11); }),
               HasSubstr("11 nodes"));
-  EXPECT_THAT(refusal([](auto& o) { o.simulation.test.latency = {}; }),
+  EXPECT_THAT(refusal([](auto& o) { o.simulation.test.environment.latency = {}; }),
               HasSubstr("one constant latency above zero"));
   EXPECT_THAT(refusal([](auto& o) {
-                o.simulation.test.latency_distribution = LatencyDistribution::uniform;
+                o.simulation.test.environment.latency_distribution = LatencyDistribution::uniform;
               }),
               HasSubstr("one constant latency"));
   EXPECT_THAT(refusal([](auto& o) { o.placements.clear(); }), HasSubstr("no placement"));

@@ -85,15 +85,16 @@ TEST_P(ExploredScenario, LosesNothing) {
   options.expectations.component_progress = progress_time;
   options.expectations.check_ups = fewest_check_ups;
   TestOptions& test = options.test;
-  test.nodes = numbered_nodes(expected.nodes);
-  test.concurrency = expected.nodes;
-  test.latency = milliseconds(100);
-  test.network = NetworkModel::ideal;
-  test.time_limit = expected.time_limit;
-  if (expected.journals) test.journal_sync = milliseconds(2);
-  test.scenario = std::make_shared<const Scenario>(parse_scenario(
-      text.str(),
-      {.nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit}));
+  test.load.nodes = numbered_nodes(expected.nodes);
+  test.load.concurrency = expected.nodes;
+  test.environment.latency = milliseconds(100);
+  test.environment.network = NetworkModel::ideal;
+  test.load.time_limit = expected.time_limit;
+  if (expected.journals) test.environment.journal_sync = milliseconds(2);
+  test.faults.scenario = std::make_shared<const Scenario>(
+      parse_scenario(text.str(), {.nodes = test.load.nodes,
+                                  .clients = test.load.concurrency,
+                                  .time_limit = test.load.time_limit}));
   const SimulationResult result = simulate(options);
   EXPECT_FALSE(failure_in(result).has_value())
       << (result.invariants.told.empty() ? "" : result.invariants.told.front().what);

@@ -9,9 +9,10 @@
 #include <vector>
 
 #include "bruit/workbench/faults/fault_generator.h"
-#include "bruit/workbench/workloads/challenge.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/simulator/explore.h"
 #include "bruit/workbench/simulator/simulation.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::journal_test {
 namespace {
@@ -25,7 +26,7 @@ SimulationOptions with_journals(std::string_view name, std::uint64_t seed) {
   const Challenge* challenge = find_challenge(name);
   SimulationOptions options{.test = challenge->options, .strategy = {}};
   options.test.seed = seed;
-  options.test.journal_sync = sync;
+  options.test.environment.journal_sync = sync;
   options.strategy.rounds.budget = challenge->budget;
   return options;
 }
@@ -41,11 +42,11 @@ std::string told(const SimulationResult& result) {
 SimulationOptions small(std::vector<TimedFault> faults,
                         const std::vector<std::pair<Duration, std::uint32_t>>& values) {
   SimulationOptions options = with_journals("3b", 1);
-  options.test.nodes = numbered_nodes(3);
-  options.test.concurrency = 3;
+  options.test.load.nodes = numbered_nodes(3);
+  options.test.load.concurrency = 3;
   Scenario scenario{.faults = std::move(faults), .operations = std::vector<TimedOperation>()};
   for (const auto& [at, node] : values) scenario.operations->push_back({.at = at, .client = node});
-  options.test.scenario = std::make_shared<const Scenario>(std::move(scenario));
+  options.test.faults.scenario = std::make_shared<const Scenario>(std::move(scenario));
   return options;
 }
 
@@ -62,7 +63,7 @@ TEST(Journal, AValueSurvivesTheOnlyNodeThatHadIt) {
   EXPECT_EQ(result.invariants.died, 0U);
   EXPECT_TRUE(result.propagation) << "it is everywhere";
 
-  options.test.journal_sync.reset();
+  options.test.environment.journal_sync.reset();
   EXPECT_EQ(simulate(options).invariants.died, 1U) << "without a journal it dies";
 }
 
@@ -120,7 +121,7 @@ TEST(Journal, OfAFullDiskAClientHearsAndNothingElseStops) {
 
 TEST(Journal, AnAnswerTakesOneSync) {
   SimulationOptions options = small({}, {{seconds(1), 1}});
-  options.test.journal_sync = milliseconds(70);
+  options.test.environment.journal_sync = milliseconds(70);
   struct Answer final : EventLog {
     void on_operation(const Op& op, Time) override {
       if (op.f == "broadcast" && op.type == OpType::invoke) began = op.time;
@@ -146,7 +147,7 @@ TEST_P(JournalFaults, LoseNothingAndNothingDies) {
     for (std::uint64_t seed = 0; seed < 15; ++seed) {
       SimulationOptions options = with_journals(name, seed);
       GetParam().choose(options.test);
-      if (seed % 3 == 0) options.test.rate = 1;
+      if (seed % 3 == 0) options.test.load.rate = 1;
       const SimulationResult result = simulate(options);
       EXPECT_EQ(result.lost + result.invariants.died + result.invariants.total(), 0U)
           << name << ", seed " << seed << ": " << told(result);
@@ -156,24 +157,27 @@ TEST_P(JournalFaults, LoseNothingAndNothingDies) {
 
 INSTANTIATE_TEST_SUITE_P(
     Of, JournalFaults,
-    testing::Values(Faults{"kill", [](TestOptions& test) { test.faults.kill = true; }},
-                    Faults{"disk", [](TestOptions& test) { test.faults.disk = true; }},
-                    Faults{"chaos",
-                           [](TestOptions& test) {
-                             test.faults = chaos();
-                             test.partition = true;
-                           }},
-                    Faults{"nemesis",
-                           [](TestOptions& test) {
-                             test.partition = test.nemesis_kill = test.nemesis_pause = true;
-                           }}),
+    testing::Values(
+        Faults{"kill", [](TestOptions& test) { select_fault(FaultKind::kill, test.faults); }},
+        Faults{"disk", [](TestOptions& test) { select_fault(FaultKind::disk, test.faults); }},
+        Faults{"chaos",
+               [](TestOptions& test) {
+                 test.faults.kinds.merge(chaos());
+                 select_fault(FaultKind::partition, test.faults);
+               }},
+        Faults{"nemesis",
+               [](TestOptions& test) {
+                 select_fault(FaultKind::partition, test.faults);
+                 select_nemesis(FaultKind::kill, test.faults);
+                 select_nemesis(FaultKind::pause, test.faults);
+               }}),
     [](const auto& tested) { return std::string(tested.param.name); });
 
 TEST(Journal, TwoNodesSurviveAKillAtEveryEvent) {
   ExploreOptions options;
-  options.simulation.test.nodes = numbered_nodes(2);
-  options.simulation.test.latency = milliseconds(100);
-  options.simulation.test.journal_sync = sync;
+  options.simulation.test.load.nodes = numbered_nodes(2);
+  options.simulation.test.environment.latency = milliseconds(100);
+  options.simulation.test.environment.journal_sync = sync;
   options.kinds = {{.kinds = set_of(DeviationKind::kill), .most = 1}};
   const Exploration found = explore(options);
   EXPECT_EQ(found.end, Exploration::End::complete);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/faults/smaller_scenario.h"
@@ -23,13 +24,13 @@ using testing::IsEmpty;
 
 SimulationOptions three_members() {
   SimulationOptions options{.test = {}, .strategy = {}};
-  options.test.nodes = numbered_nodes(3);
-  options.test.concurrency = 3;
-  options.test.rate = 10;
-  options.test.latency = 20ms;
-  options.test.time_limit = 20s;
-  options.test.journal_sync = 2ms;
-  options.test.remove_after = 1min;
+  options.test.load.nodes = numbered_nodes(3);
+  options.test.load.concurrency = 3;
+  options.test.load.rate = 10;
+  options.test.environment.latency = 20ms;
+  options.test.load.time_limit = 20s;
+  options.test.environment.journal_sync = 2ms;
+  options.test.environment.remove_after = 1min;
   return options;
 }
 
@@ -41,7 +42,7 @@ Scenario parse(const std::string& body) {
 class Replay final : public EventLog {
  public:
   explicit Replay(const std::string& schedule, SimulationOptions options = three_members()) {
-    options.test.scenario = std::make_shared<const Scenario>(parse(schedule));
+    options.test.faults.scenario = std::make_shared<const Scenario>(parse(schedule));
     result_ = simulate(options, this);
     EXPECT_TRUE(result_.invariants.total() == 0 && !result_.early_end) << describe_failure(result_);
   }
@@ -170,7 +171,7 @@ TEST(MachineFaults, ASlowLinkDelaysACatchUp) {
 
 TEST(MachineFaults, AValueThatWaitsForRoomDuringAWriteDoesNotKeepItsMemberBusy) {
   SimulationOptions options = retaining({.bytes_max = 100});
-  options.test.journal_sync = 100ms;
+  options.test.environment.journal_sync = 100ms;
   const Replay run(
       "1s pause n0\n8s resume n0\n9s move n1\n2s client 0 broadcast\n7.5s client 0 broadcast",
       options);
@@ -209,12 +210,13 @@ TEST(MachineFaultSchedule, ShrinksByANode) {
 
 SimulationOptions with_everything(std::uint32_t nodes, Duration interval) {
   SimulationOptions options = three_members();
-  options.test.nodes = numbered_nodes(nodes);
-  options.test.concurrency = nodes;
-  options.test.journal_sync.reset();
-  options.test.faults = all_faults();
-  options.test.nemesis_interval = interval;
-  options.test.partition = options.test.random_options = true;
+  options.test.load.nodes = numbered_nodes(nodes);
+  options.test.load.concurrency = nodes;
+  options.test.environment.journal_sync.reset();
+  options.test.faults.kinds.merge(all_faults());
+  options.test.faults.interval = interval;
+  select_fault(FaultKind::partition, options.test.faults);
+  options.test.environment.random_options = true;
   return options;
 }
 
@@ -225,7 +227,7 @@ TEST(RandomOptions, VaryWithTheSeedAndBetweenMembers) {
   std::set<std::ptrdiff_t> paced;
   std::set<bool> differ;
   std::set<bool> have_lifetimes;
-  options.test.faults = {};
+  options.test.faults.kinds = {{FaultKind::partition, {}}};
   for (options.test.seed = 0; options.test.seed < 100; ++options.test.seed) {
     const auto machines = cluster_options(options.test, {}).machines;
     journals.insert(
@@ -247,8 +249,9 @@ TEST(RandomOptions, AWrittenScheduleRepeatsTheRun) {
   SimulationOptions options = with_everything(4, 3s);
   const std::uint64_t hash = simulate(options).trace_hash;
   const Scenario scenario = generate_faults(options.test);
-  options.test.scenario = std::make_shared<const Scenario>(parse_scenario(
-      to_text(scenario, options.test.nodes), {.nodes = options.test.nodes, .time_limit = 20s}));
+  options.test.faults.scenario = std::make_shared<const Scenario>(
+      parse_scenario(to_text(scenario, options.test.load.nodes),
+                     {.nodes = options.test.load.nodes, .time_limit = 20s}));
   EXPECT_EQ(simulate(options).trace_hash, hash);
 }
 
@@ -275,7 +278,7 @@ TEST(RandomOptionsSlow, AllFaultsBreakNoGuaranteeOfTheKeys) {
   std::vector<SimulationResult> results;
   for (const auto& [nodes, interval] : {std::pair{2U, 4s}, {4U, 6s}}) {
     SimulationOptions options = with_everything(nodes, interval);
-    options.test.keys = true;
+    options.test.load.keys = true;
     for (auto& result : simulate_seeds(options, {0, 149}, 2, {})) {
       EXPECT_TRUE(result.passed() || result.outcome() == SimulationOutcome::unknown)
           << nodes << " nodes, seed " << result.seed << ": " << describe_failure(result);
@@ -293,10 +296,10 @@ TEST(RandomOptionsSlow, AllFaultsBreakNoGuaranteeOfTheKeys) {
 // Without latency, a request that each reply causes again would keep the clock from advancing.
 TEST(RandomOptionsSlow, AMemberThatIsNotReadyAsksNoPeerInALoop) {
   SimulationOptions options = with_everything(5, 10s);
-  options.test.keys = true;
-  options.test.latency = {};
-  options.test.rate = 5;
-  options.test.time_limit = 60s;
+  options.test.load.keys = true;
+  options.test.environment.latency = {};
+  options.test.load.rate = 5;
+  options.test.load.time_limit = 60s;
   for (const std::uint64_t seed : {10, 36, 144}) {
     options.test.seed = seed;
     const SimulationResult result = simulate(options);
@@ -306,7 +309,7 @@ TEST(RandomOptionsSlow, AMemberThatIsNotReadyAsksNoPeerInALoop) {
 
 TEST(MachineFaults, KeysOnJournalsNeedNoExceptionButOldStateAfterACrash) {
   SimulationOptions options = three_members();
-  options.test.keys = true;
+  options.test.load.keys = true;
   const Replay replay("2s kill n1\n3s clock n0 step +1000h\n9s restart n1\n12s leave n2", options);
   EXPECT_GT(replay.nodes_with<member_event::KeyCompleted>().size(), 50U);
   EXPECT_EQ(replay.excused(Exception::key_destroyed) + replay.excused(Exception::key_given_up) +

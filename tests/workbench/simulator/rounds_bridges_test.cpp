@@ -28,13 +28,14 @@ std::string what_waits(std::uint32_t nodes, std::uint32_t fan_out, const std::st
   options.strategy.rounds.fan_out = fan_out;
   options.expectations.component_progress = limit;
   TestOptions& test = options.test;
-  test.nodes = numbered_nodes(nodes);
-  test.concurrency = nodes;
-  test.latency = milliseconds(100);
-  test.time_limit = limit + seconds(185);
-  test.scenario = std::make_shared<const Scenario>(parse_scenario(
-      "scenario 1\n" + schedule,
-      {.nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit}));
+  test.load.nodes = numbered_nodes(nodes);
+  test.load.concurrency = nodes;
+  test.environment.latency = milliseconds(100);
+  test.load.time_limit = limit + seconds(185);
+  test.faults.scenario = std::make_shared<const Scenario>(
+      parse_scenario("scenario 1\n" + schedule, {.nodes = test.load.nodes,
+                                                 .clients = test.load.concurrency,
+                                                 .time_limit = test.load.time_limit}));
   const SimulationResult result = simulate(options);
   return result.invariants.told.empty() ? "" : result.invariants.told.front().what;
 }

@@ -40,8 +40,8 @@ TEST_P(RoundsExploredSlow, HasNoPatternThatFails) {
   ExploreOptions options;
   options.simulation.strategy.rounds.budget = scope.budget;
   options.simulation.strategy.rounds.fan_out = scope.fan_out;
-  options.simulation.test.nodes = numbered_nodes(scope.nodes);
-  options.simulation.test.latency = milliseconds(100);
+  options.simulation.test.load.nodes = numbered_nodes(scope.nodes);
+  options.simulation.test.environment.latency = milliseconds(100);
   options.placements = scope.placements;
   options.deviations = scope.deviations;
   options.kinds = any_kind(scope.deviations);

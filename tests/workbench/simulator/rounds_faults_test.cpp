@@ -8,8 +8,9 @@
 #include <string_view>
 #include <tuple>
 
-#include "bruit/workbench/workloads/challenge.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/simulator/simulation.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::rounds_faults_test {
 namespace {
@@ -22,7 +23,7 @@ SimulationOptions rounds_on(std::string_view name, std::uint64_t seed) {
   const Challenge* challenge = find_challenge(name);
   SimulationOptions options{.test = challenge->options, .strategy = {}};
   options.test.seed = seed;
-  options.test.partition = false;
+  options.test.faults.kinds.erase(FaultKind::partition);
   options.strategy.kind = core::StrategyKind::rounds;
   options.strategy.rounds.budget = challenge->budget;
   return options;
@@ -47,31 +48,30 @@ std::string in_test_names(std::string_view text) {
 
 struct NamedFault {
   std::string_view name;  // as `bruit sim --faults` calls it
-  FaultOptions faults;
-  bool partition = false;
+  FaultSettings faults;
 };
 void PrintTo(const NamedFault& fault, std::ostream* out) { *out << fault.name; }
 
 const NamedFault all_faults[] = {
-    {"oneway", {.one_way = true}},
-    {"loss=0.05", {.loss = 0.05}},
-    {"loss=0.2", {.loss = 0.2}},
-    {"duplicate", {.duplication = 0.05}},
-    {"reorder", {.reorder = true}},
-    {"latency-jump", {.latency_jump = true}},
-    {"pause", {.pause = true}},
-    {"kill", {.kill = true}},
-    {"drift", {.drift = true}},
+    {"oneway", {{FaultKind::one_way, {}}}},
+    {"loss=0.05", {{FaultKind::loss, {0.05}}}},
+    {"loss=0.2", {{FaultKind::loss, {0.2}}}},
+    {"duplicate", {{FaultKind::duplicate, {0.05}}}},
+    {"reorder", {{FaultKind::reorder, {}}}},
+    {"latency-jump", {{FaultKind::latency_jump, {}}}},
+    {"pause", {{FaultKind::pause, {}}}},
+    {"kill", {{FaultKind::kill, {}}}},
+    {"drift", {{FaultKind::drift, {}}}},
     {"chaos",
-     {.one_way = true,
-      .loss = 0.05,
-      .duplication = 0.05,
-      .reorder = true,
-      .latency_jump = true,
-      .pause = true,
-      .kill = true,
-      .drift = true},
-     true},
+     {{FaultKind::one_way, {}},
+      {FaultKind::loss, {0.05}},
+      {FaultKind::duplicate, {0.05}},
+      {FaultKind::reorder, {}},
+      {FaultKind::latency_jump, {}},
+      {FaultKind::pause, {}},
+      {FaultKind::kill, {}},
+      {FaultKind::drift, {}},
+      {FaultKind::partition, {}}}},
 };
 
 class RoundsUnderFault : public testing::TestWithParam<std::tuple<std::string_view, NamedFault>> {};
@@ -80,8 +80,7 @@ TEST_P(RoundsUnderFault, LosesNothingAndKeepsEveryInvariant) {
   const auto& [challenge, fault] = GetParam();
   for (std::uint64_t seed = 0; seed < seeds; ++seed) {
     SimulationOptions options = rounds_on(challenge, seed);
-    options.test.faults = fault.faults;
-    options.test.partition = fault.partition;
+    options.test.faults.kinds = fault.faults;
     const SimulationResult result = simulate(options);
     EXPECT_TRUE(result.passed()) << told(result);
     EXPECT_EQ(result.lost, 0U) << told(result);
@@ -101,7 +100,7 @@ TEST(RoundsUnderReordering, KeepsTheMedianInMostRuns) {
   std::uint64_t kept = 0;
   for (std::uint64_t seed = 0; seed < 2 * seeds; ++seed) {
     SimulationOptions options = rounds_on("3d", seed);
-    options.test.faults.reorder = true;
+    select_fault(FaultKind::reorder, options.test.faults);
     if (simulate(options).propagation->front() < options.strategy.rounds.budget.median) ++kept;
   }
   EXPECT_GE(kept, 2 * seeds * 8 / 10);
@@ -109,8 +108,8 @@ TEST(RoundsUnderReordering, KeepsTheMedianInMostRuns) {
 
 void expect_progress(std::string_view challenge, PartitionShape shape, std::uint64_t seed) {
   SimulationOptions options = rounds_on(challenge, seed);
-  options.test.partition = true;
-  options.test.partition_shape = shape;
+  select_fault(FaultKind::partition, options.test.faults);
+  options.test.faults.partition_shape = shape;
   // The documented limit of the fast path. The first sweep comes much later.
   const Duration soon = challenge == "3e" ? seconds(5) : seconds(3);
   options.expectations.component_progress = soon;

@@ -33,13 +33,15 @@ SimulationResult run(const Cluster& cluster, const std::string& scenario) {
   options.strategy.rounds.fan_out = cluster.fan_out;
   options.expectations.silence = seconds(20);
   TestOptions& test = options.test;
-  test.nodes = numbered_nodes(cluster.nodes);
-  test.concurrency = cluster.nodes;
-  test.latency = cluster.latency;
-  test.network = NetworkModel::ideal;
-  test.time_limit = cluster.time_limit;
-  test.scenario = std::make_shared<const Scenario>(parse_scenario_body(
-      scenario, {.nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit}));
+  test.load.nodes = numbered_nodes(cluster.nodes);
+  test.load.concurrency = cluster.nodes;
+  test.environment.latency = cluster.latency;
+  test.environment.network = NetworkModel::ideal;
+  test.load.time_limit = cluster.time_limit;
+  test.faults.scenario = std::make_shared<const Scenario>(
+      parse_scenario_body(scenario, {.nodes = test.load.nodes,
+                                     .clients = test.load.concurrency,
+                                     .time_limit = test.load.time_limit}));
   SimulationResult result = simulate(options);
   EXPECT_FALSE(failure_in(result).has_value())
       << (result.invariants.told.empty() ? "" : result.invariants.told.front().what);

@@ -54,13 +54,15 @@ SimulationResult run(std::uint32_t nodes, Duration time_limit, const std::string
   // After a long partition a root notices the heal within 10 s, and then the trees merge.
   if (time_limit > seconds(300)) options.expectations.silence = seconds(15);
   TestOptions& test = options.test;
-  test.nodes = numbered_nodes(nodes);
-  test.concurrency = nodes;
-  test.latency = milliseconds(100);
-  test.network = NetworkModel::ideal;
-  test.time_limit = time_limit;
-  test.scenario = std::make_shared<const Scenario>(parse_scenario(
-      scenario, {.nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit}));
+  test.load.nodes = numbered_nodes(nodes);
+  test.load.concurrency = nodes;
+  test.environment.latency = milliseconds(100);
+  test.environment.network = NetworkModel::ideal;
+  test.load.time_limit = time_limit;
+  test.faults.scenario = std::make_shared<const Scenario>(
+      parse_scenario(scenario, {.nodes = test.load.nodes,
+                                .clients = test.load.concurrency,
+                                .time_limit = test.load.time_limit}));
   return simulate(options);
 }
 

@@ -9,11 +9,11 @@
 #include <string>
 #include <vector>
 
+#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/core/strategies/rounds/layout.h"
 #include "bruit/core/strategies/rounds/planner.h"
 #include "bruit/core/timing.h"
-#include "bruit/broadcast_node/broadcast_codec.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench::rounds_scale_test {
@@ -94,12 +94,12 @@ struct Outcome {
 
 Outcome run(const Scale& scale, Duration time_limit) {
   SimulationOptions options{.test = {}, .strategy = {}};
-  options.test.nodes = numbered_nodes(scale.nodes);
-  options.test.concurrency = scale.nodes;
-  options.test.rate = 100;
-  options.test.time_limit = time_limit;
-  options.test.latency = latency;
-  options.test.network = NetworkModel::ideal;
+  options.test.load.nodes = numbered_nodes(scale.nodes);
+  options.test.load.concurrency = scale.nodes;
+  options.test.load.rate = 100;
+  options.test.load.time_limit = time_limit;
+  options.test.environment.latency = latency;
+  options.test.environment.network = NetworkModel::ideal;
   options.test.seed = 1;
   options.strategy.kind = core::StrategyKind::rounds;
   options.strategy.rounds = {.budget = budget, .fan_out = scale.fan_out};

@@ -8,10 +8,11 @@
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/engine/virtual_time.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/judge/net.h"
 #include "bruit/workbench/network/latency_replay.h"
-#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::rounds_test {
 namespace {
@@ -81,7 +82,7 @@ TestOptions challenge(std::string_view name, std::uint64_t seed,
                       NetworkModel network = NetworkModel::maelstrom) {
   TestOptions options = find_challenge(name)->options;
   options.seed = seed;
-  options.network = network;
+  options.environment.network = network;
   return options;
 }
 
@@ -193,7 +194,7 @@ TEST(Rounds, GathersReachTheirRoundOverLinksThatAreSometimesLate) {
   double sum = 0;
   for (std::uint64_t seed = 0; seed < seeds; ++seed) {
     TestOptions options = challenge("3e", seed);
-    options.latency_replay = skewed_delays(seed);
+    options.environment.latency_replay = skewed_delays(seed);
     const Outcome outcome = run(options, budget_3e);
     EXPECT_EQ(outcome.lost, 0U) << "seed " << seed;
     sum += outcome.server_messages_per_operation;
@@ -205,9 +206,9 @@ TEST(Rounds, NodesThatStartAtDifferentTimesNeedNoExchange) {
   for (const Duration spread : {seconds(1), seconds(5)}) {
     for (std::uint64_t seed = 0; seed < 5; ++seed) {
       TestOptions options = challenge("3e", seed);
-      options.start_spread = spread;
-      options.time_limit = seconds(3);
-      options.recovery = seconds(5);
+      options.environment.start_spread = spread;
+      options.load.time_limit = seconds(3);
+      options.load.recovery = seconds(5);
       const Outcome outcome = run(options, budget_3e);
       EXPECT_EQ(outcome.lost, 0U) << "seed " << seed;
       EXPECT_EQ(outcome.exchanges, 0U) << "seed " << seed;
@@ -242,7 +243,7 @@ TEST(Rounds, LosesNothingUnderPartitions) {
     const std::uint64_t seeds = name == std::string("3c") ? 200 : 20;
     for (std::uint64_t seed = 0; seed < seeds; ++seed) {
       TestOptions options = challenge(name, seed);
-      options.partition = true;
+      select_fault(FaultKind::partition, options.faults);
       EXPECT_EQ(run(options, budget_3d).lost, 0U) << name << ", seed " << seed;
     }
   }
@@ -252,7 +253,7 @@ TEST(Rounds, SurvivesLatenciesThatVary) {
   for (const auto distribution : {LatencyDistribution::uniform, LatencyDistribution::exponential}) {
     for (std::uint64_t seed = 0; seed < 10; ++seed) {
       TestOptions options = challenge("3d", seed, NetworkModel::ideal);
-      options.latency_distribution = distribution;
+      options.environment.latency_distribution = distribution;
       EXPECT_EQ(run(options, budget_3d).lost, 0U) << to_string(distribution) << ", seed " << seed;
     }
   }

@@ -23,12 +23,12 @@ using Cause = Moment::Cause;
 RunEvents events_of(core::StrategyKind kind, std::vector<TimedFault> faults = {}) {
   SimulationOptions options;
   options.strategy.kind = kind;
-  options.test.nodes = numbered_nodes(2);
-  options.test.concurrency = 2;
-  options.test.latency = milliseconds(100);
-  options.test.network = NetworkModel::ideal;
-  options.test.time_limit = seconds(30);
-  options.test.scenario = std::make_shared<const Scenario>(
+  options.test.load.nodes = numbered_nodes(2);
+  options.test.load.concurrency = 2;
+  options.test.environment.latency = milliseconds(100);
+  options.test.environment.network = NetworkModel::ideal;
+  options.test.load.time_limit = seconds(30);
+  options.test.faults.scenario = std::make_shared<const Scenario>(
       Scenario{std::move(faults), std::vector<TimedOperation>{{.at = seconds(1), .client = 1}}});
   RunEvents events(2);
   simulate(options, &events);

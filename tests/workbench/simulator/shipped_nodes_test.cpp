@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "bruit/workbench/faults/fault_generator.h"
-#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation_batch.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::shipped_nodes_test {
 namespace {
@@ -43,7 +43,7 @@ class ShippedNode : public testing::TestWithParam<Case> {};
 TEST_P(ShippedNode, SaysWhatItsStrategySays) {
   for (std::uint64_t seed = 0; seed < 3; ++seed) {
     SimulationOptions options = on(GetParam().challenge, seed);
-    if (GetParam().chaos) options.test.faults = chaos();
+    if (GetParam().chaos) options.test.faults.kinds.merge(chaos());
     Sendings object;
     const SimulationResult plain = simulate(options, &object);
     options.host = host_shipped_nodes;

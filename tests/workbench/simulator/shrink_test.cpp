@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/workloads/challenge.h"
 #include "workbench/simulator/plain_strategy.h"
@@ -35,31 +36,33 @@ TEST(Shrink, OfFloodUnderPartitionsIsTwoNodesAPartitionAndABroadcast) {
     EXPECT_EQ(shrunk->size.nodes, 2U);
     EXPECT_EQ(shrunk->size.faults, 1U);
     EXPECT_EQ(shrunk->size.operations, 1U);
-    EXPECT_EQ(shrunk->options.test.concurrency, 2U);
-    EXPECT_EQ(shrunk->options.test.time_limit, seconds(1));
+    EXPECT_EQ(shrunk->options.test.load.concurrency, 2U);
+    EXPECT_EQ(shrunk->options.test.load.time_limit, seconds(1));
   }
 }
 
 TEST(Shrink, AddsNoClients) {
   SimulationOptions options = flood_on_3c(0);
-  options.test.concurrency = 1;
+  options.test.load.concurrency = 1;
   const auto shrunk = shrink(options);
   ASSERT_TRUE(shrunk.has_value());
-  EXPECT_EQ(shrunk->options.test.nodes.size(), 2U);
-  EXPECT_EQ(shrunk->options.test.concurrency, 1U);
+  EXPECT_EQ(shrunk->options.test.load.nodes.size(), 2U);
+  EXPECT_EQ(shrunk->options.test.load.concurrency, 1U);
 }
 
 TEST(Shrink, GivesAFileThatReplaysTheFailure) {
   const auto shrunk = shrink(flood_on_3c(0));
   ASSERT_TRUE(shrunk.has_value());
   const TestOptions& test = shrunk->options.test;
-  const std::string text = to_text(*test.scenario, test.nodes);
+  const std::string text = to_text(*test.faults.scenario, test.load.nodes);
   SimulationOptions again = flood_on_3c(0);
-  again.test.nodes = test.nodes;
-  again.test.concurrency = test.concurrency;
-  again.test.time_limit = test.time_limit;
-  again.test.scenario = std::make_shared<const Scenario>(parse_scenario(
-      text, {.nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit}));
+  again.test.load.nodes = test.load.nodes;
+  again.test.load.concurrency = test.load.concurrency;
+  again.test.load.time_limit = test.load.time_limit;
+  again.test.faults.scenario =
+      std::make_shared<const Scenario>(parse_scenario(text, {.nodes = test.load.nodes,
+                                                             .clients = test.load.concurrency,
+                                                             .time_limit = test.load.time_limit}));
   const SimulationResult replayed = simulate(again);
   EXPECT_EQ(failure_of(replayed), shrunk->failure);
   EXPECT_EQ(replayed.trace_hash, shrunk->result.trace_hash);
@@ -67,7 +70,7 @@ TEST(Shrink, GivesAFileThatReplaysTheFailure) {
 
 TEST(Shrink, HasNothingToDoIfNothingFails) {
   SimulationOptions options = flood_on_3c(0);
-  options.test.partition = false;
+  options.test.faults.kinds.erase(FaultKind::partition);
   EXPECT_FALSE(shrink(options).has_value());
 }
 
@@ -105,23 +108,26 @@ class Sleepyhead : public PlainStrategy {
 
 TEST(Shrink, KeepsWhatAFailureNeedsAmongEveryFault) {
   SimulationOptions options;
-  options.test.nodes = numbered_nodes(5);
-  options.test.concurrency = 10;
-  options.test.rate = 20;
-  options.test.time_limit = seconds(20);
-  options.test.nemesis_interval = seconds(2);
-  options.test.network = NetworkModel::ideal;
+  options.test.load.nodes = numbered_nodes(5);
+  options.test.load.concurrency = 10;
+  options.test.load.rate = 20;
+  options.test.load.time_limit = seconds(20);
+  options.test.faults.interval = seconds(2);
+  options.test.environment.network = NetworkModel::ideal;
   options.test.seed = 3;
-  options.test.faults = {
-      .duplication = 0.02, .reorder = true, .latency_jump = true, .pause = true, .drift = true};
+  select_fault(FaultKind::duplicate, options.test.faults, 0.02);
+  select_fault(FaultKind::reorder, options.test.faults);
+  select_fault(FaultKind::latency_jump, options.test.faults);
+  select_fault(FaultKind::pause, options.test.faults);
+  select_fault(FaultKind::drift, options.test.faults);
   options.factory = factory_of<Sleepyhead>();
   const auto shrunk = shrink(options);
   ASSERT_TRUE(shrunk.has_value());
   const auto& test = shrunk->options.test;
-  const Scenario& scenario = *test.scenario;
-  SCOPED_TRACE(to_text(scenario, test.nodes));
-  EXPECT_EQ(test.nodes.size(), 2U);
-  EXPECT_EQ(test.concurrency, 2U);
+  const Scenario& scenario = *test.faults.scenario;
+  SCOPED_TRACE(to_text(scenario, test.load.nodes));
+  EXPECT_EQ(test.load.nodes.size(), 2U);
+  EXPECT_EQ(test.load.concurrency, 2U);
   ASSERT_EQ(scenario.operations->size(), 1U);
   EXPECT_EQ(scenario.operations->front().what.verb, Verb::broadcast);
   // One node sleeps, awakes, and is then told of a value.
@@ -149,9 +155,9 @@ class FourthLife : public PlainStrategy {
 
 TEST(Shrink, RenumbersTheNodesThatRemain) {
   SimulationOptions options;
-  options.test.nodes = numbered_nodes(4);
-  options.test.concurrency = 4;
-  options.test.time_limit = seconds(10);
+  options.test.load.nodes = numbered_nodes(4);
+  options.test.load.concurrency = 4;
+  options.test.load.time_limit = seconds(10);
   options.test.seed = 1;
   options.factory = [](const core::StrategyOptions& chosen, const core::Members& members,
                        Time start) -> std::unique_ptr<core::Strategy> {
@@ -169,15 +175,15 @@ TEST(Shrink, RenumbersTheNodesThatRemain) {
         {.at = milliseconds(250 * i), .client = static_cast<std::uint32_t>(i % 4)});
   }
   scenario.operations->push_back({.at = milliseconds(9200), .client = 1});
-  options.test.scenario = std::make_shared<const Scenario>(scenario);
+  options.test.faults.scenario = std::make_shared<const Scenario>(scenario);
   const SimulationResult first = simulate(options);
   ASSERT_TRUE(failure_of(first).has_value());
   const auto shrunk = shrink(options);
   ASSERT_TRUE(shrunk.has_value());
-  SCOPED_TRACE(to_text(*shrunk->options.test.scenario, shrunk->options.test.nodes));
+  SCOPED_TRACE(to_text(*shrunk->options.test.faults.scenario, shrunk->options.test.load.nodes));
   EXPECT_EQ(shrunk->failure, failure_of(first));
   EXPECT_LE(shrunk->size.nodes, 2U);
-  for (const auto& [at, fault] : shrunk->options.test.scenario->faults) {
+  for (const auto& [at, fault] : shrunk->options.test.faults.scenario->faults) {
     EXPECT_TRUE(fits(fault, static_cast<std::uint32_t>(shrunk->size.nodes)));
   }
 }
@@ -187,11 +193,11 @@ TEST(Shrink, RenumbersTheNodesThatRemain) {
 TEST(Shrink, KeepsFaultsOfSingleMessagesBetweenTheNodesThatStay) {
   SimulationOptions options;
   options.factory = factory_of<PlainStrategy>();
-  options.test.nodes = numbered_nodes(5);
-  options.test.network = NetworkModel::ideal;
-  options.test.latency = milliseconds(100);
-  options.test.time_limit = seconds(5);
-  options.test.scenario = std::make_shared<const Scenario>(
+  options.test.load.nodes = numbered_nodes(5);
+  options.test.environment.network = NetworkModel::ideal;
+  options.test.environment.latency = milliseconds(100);
+  options.test.load.time_limit = seconds(5);
+  options.test.faults.scenario = std::make_shared<const Scenario>(
       Scenario{{{seconds(0), LoseMessage{{2, 4, 2}}},
                 {seconds(0), HoldMessage{{2, 1, 1}}},
                 {seconds(0), DoubleMessage{{3, 4, 1}, {}}},
@@ -203,7 +209,7 @@ TEST(Shrink, KeepsFaultsOfSingleMessagesBetweenTheNodesThatStay) {
   const auto shrunk = shrink(options);
   ASSERT_TRUE(shrunk.has_value());
   EXPECT_EQ(to_string(shrunk->failure), "no loss");
-  EXPECT_EQ(to_text(*shrunk->options.test.scenario, shrunk->options.test.nodes),
+  EXPECT_EQ(to_text(*shrunk->options.test.faults.scenario, shrunk->options.test.load.nodes),
             "scenario 1\n"
             "0s              lose n0 -> n1 message 2\n"
             "1s              client 0 broadcast\n"

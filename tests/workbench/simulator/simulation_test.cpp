@@ -12,9 +12,10 @@
 
 #include "bruit/core/make_strategy.h"
 #include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation_batch.h"
+#include "bruit/workbench/workloads/challenge.h"
 #include "workbench/simulator/plain_strategy.h"
 
 namespace bruit::workbench::simulation_test {
@@ -38,15 +39,15 @@ std::vector<std::uint64_t> hashes_of(const std::vector<SimulationResult>& result
 SimulationOptions chaos_on(std::string_view name, core::StrategyKind kind) {
   SimulationOptions options = on_challenge(name);
   options.strategy.kind = kind;
-  options.test.partition = true;
-  options.test.faults = {.one_way = true,
-                         .loss = 0.05,
-                         .duplication = 0.02,
-                         .reorder = true,
-                         .latency_jump = true,
-                         .pause = true,
-                         .kill = true,
-                         .drift = true};
+  select_fault(FaultKind::partition, options.test.faults);
+  select_fault(FaultKind::one_way, options.test.faults);
+  select_fault(FaultKind::loss, options.test.faults, 0.05);
+  select_fault(FaultKind::duplicate, options.test.faults, 0.02);
+  select_fault(FaultKind::reorder, options.test.faults);
+  select_fault(FaultKind::latency_jump, options.test.faults);
+  select_fault(FaultKind::pause, options.test.faults);
+  select_fault(FaultKind::kill, options.test.faults);
+  select_fault(FaultKind::drift, options.test.faults);
   return options;
 }
 
@@ -72,8 +73,8 @@ TEST(Simulation, GivesTheRecordedTraceOnEveryMachineAndCompiler) {
            RecordedHash{"3e", exponential, maelstrom, 0x6583b7425f2329e3},
        }) {
     SimulationOptions options = on_challenge(recorded.challenge);
-    options.test.latency_distribution = recorded.distribution;
-    options.test.network = recorded.network;
+    options.test.environment.latency_distribution = recorded.distribution;
+    options.test.environment.network = recorded.network;
     options.test.seed = 1;
     EXPECT_EQ(simulate(options).trace_hash, recorded.hash)
         << "record: RecordedHash{\"" << recorded.challenge << "\", "
@@ -99,7 +100,7 @@ TEST(Simulation, GivesTheRecordedTraceUnderEveryFaultToo) {
            RecordedChaos{"3e", StrategyKind::batched_tree, exponential, 0x54e3babaaf931761},
        }) {
     SimulationOptions options = chaos_on(recorded.challenge, recorded.strategy);
-    options.test.latency_distribution = recorded.distribution;
+    options.test.environment.latency_distribution = recorded.distribution;
     options.test.seed = 1;
     const std::uint64_t hash = simulate(options).trace_hash;
     EXPECT_EQ(hash, recorded.hash) << recorded.challenge << ": record 0x" << std::hex << hash;
@@ -120,10 +121,10 @@ TEST(Simulation, OfAWrittenScheduleIsTheSameRun) {
   SimulationOptions options = chaos_on("3c", core::StrategyKind::tree);
   options.test.seed = 9;
   const auto drawn = simulate(options);
-  const auto& names = options.test.nodes;
+  const auto& names = options.test.load.nodes;
   const std::string text = to_text(generate_faults(options.test), names);
-  options.test.scenario = std::make_shared<const Scenario>(
-      parse_scenario(text, {.nodes = names, .clients = 5, .time_limit = options.test.time_limit}));
+  options.test.faults.scenario = std::make_shared<const Scenario>(parse_scenario(
+      text, {.nodes = names, .clients = 5, .time_limit = options.test.load.time_limit}));
   EXPECT_EQ(simulate(options).trace_hash, drawn.trace_hash);
 }
 
@@ -134,7 +135,7 @@ TEST(Simulation, OfAnotherSeedIsAnotherRun) {
 
 TEST(Simulation, OfTheTreeCostsAndTakesWhatArithmeticSays) {
   SimulationOptions options = on_challenge("3d");
-  options.test.network = NetworkModel::ideal;
+  options.test.environment.network = NetworkModel::ideal;
   const SimulationResult result = simulate(options);
   EXPECT_EQ(result.validity, Validity::valid);
   EXPECT_EQ(result.invariants.total(), 0U);
@@ -148,7 +149,7 @@ TEST(Simulation, CanStartNodesOutOfStep) {
   SimulationOptions options = on_challenge("3e");
   options.test.seed = 1;
   const auto together = simulate(options);
-  options.test.start_spread = milliseconds(20);
+  options.test.environment.start_spread = milliseconds(20);
   const auto apart = simulate(options);
   EXPECT_TRUE(apart.passed());
   EXPECT_EQ(apart.trace_hash, simulate(options).trace_hash);
@@ -159,7 +160,7 @@ TEST(Simulation, CanStartNodesOutOfStep) {
 TEST(Simulation, WhatIsSentToANodeBeforeItsStartWaitsForIt) {
   SimulationOptions options = on_challenge("3b");
   options.strategy.kind = core::StrategyKind::rounds;  // greets its parent after a second
-  options.test.start_spread = std::chrono::seconds(9);
+  options.test.environment.start_spread = std::chrono::seconds(9);
   for (options.test.seed = 0; options.test.seed < 10; ++options.test.seed) {
     EXPECT_TRUE(simulate(options).passed()) << "seed " << options.test.seed;
   }
@@ -169,12 +170,12 @@ TEST(Simulation, StartsNodesAsLongAfterEachOtherAsItIsTold) {
   SimulationOptions options = on_challenge("3e");
   options.test.seed = 1;
   const auto together = simulate(options);
-  options.test.start_spread = milliseconds(20);
+  options.test.environment.start_spread = milliseconds(20);
   const auto drawn = simulate(options);
-  options.test.start_delays.assign(options.test.nodes.size(), Duration::zero());
+  options.test.environment.start_delays.assign(options.test.load.nodes.size(), Duration::zero());
   EXPECT_EQ(simulate(options).stable, together.stable) << "it does not draw what it is told";
   // The timer of the root goes off just after what comes from the others.
-  options.test.start_delays[0] = milliseconds(1);
+  options.test.environment.start_delays[0] = milliseconds(1);
   const auto told = simulate(options);
   EXPECT_NE(told.stable, together.stable);
   EXPECT_NE(told.stable, drawn.stable);
@@ -193,15 +194,15 @@ TEST(Simulation, ShowsThatFloodLosesValuesUnderPartitions) {
 // One node, two broadcasts and a read; of the node the schedule says what becomes.
 SimulationSummary on_one_node(std::string_view schedule) {
   SimulationOptions options = on_challenge("3a");
-  options.test.nodes = numbered_nodes(1);
-  options.test.concurrency = 1;
-  options.test.time_limit = std::chrono::seconds(20);
-  options.test.scenario = std::make_shared<Scenario>(
+  options.test.load.nodes = numbered_nodes(1);
+  options.test.load.concurrency = 1;
+  options.test.load.time_limit = std::chrono::seconds(20);
+  options.test.faults.scenario = std::make_shared<Scenario>(
       parse_scenario("scenario 1\n" + std::string(schedule) +
                          "1s client 0 broadcast\n1s client 0 broadcast\n18s client 0 read\n",
-                     {.nodes = options.test.nodes,
-                      .clients = options.test.concurrency,
-                      .time_limit = options.test.time_limit}));
+                     {.nodes = options.test.load.nodes,
+                      .clients = options.test.load.concurrency,
+                      .time_limit = options.test.load.time_limit}));
   return summarise(simulate_seeds(options, {3, 5}, 1, {}));
 }
 

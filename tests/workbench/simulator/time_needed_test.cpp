@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/runs/strategy_jobs.h"
 
 namespace bruit::workbench::time_needed_test {
@@ -17,7 +18,7 @@ using std::chrono::seconds;
 SimulationOptions slow(StrategyKind kind) {
   SimulationOptions options;
   options.strategy.kind = kind;
-  options.test.time_limit = seconds(20);
+  options.test.load.time_limit = seconds(20);
   options.test.seed = 1;
   return options;
 }
@@ -25,9 +26,9 @@ SimulationOptions slow(StrategyKind kind) {
 TEST(TimeNeeded, IsMaelstromsTenSecondsForWhatIsQuick) {
   for (const StrategyKind kind : core::all_strategies) {
     SimulationOptions options = slow(kind);
-    options.test.nodes = numbered_nodes(25);
-    options.test.latency = milliseconds(100);
-    EXPECT_EQ(with_recovery(options).recovery, quiet_period) << core::to_string(kind);
+    options.test.load.nodes = numbered_nodes(25);
+    options.test.environment.latency = milliseconds(100);
+    EXPECT_EQ(with_recovery(options).load.recovery, quiet_period) << core::to_string(kind);
     EXPECT_EQ(with_silence(options).silence, seconds(8));
   }
 }
@@ -35,9 +36,9 @@ TEST(TimeNeeded, IsMaelstromsTenSecondsForWhatIsQuick) {
 TEST(TimeNeeded, IsWhatTheTestSaysIfItDoes) {
   SimulationOptions options = slow(StrategyKind::rounds);
   options.strategy.rounds.budget = {.worst = minutes(1), .median = minutes(1)};
-  options.test.recovery = seconds(3);
+  options.test.load.recovery = seconds(3);
   options.expectations.silence = seconds(2);
-  EXPECT_EQ(with_recovery(options).recovery, seconds(3));
+  EXPECT_EQ(with_recovery(options).load.recovery, seconds(3));
   EXPECT_EQ(with_silence(options).silence, seconds(2));
 }
 
@@ -46,12 +47,12 @@ TEST(TimeNeeded, LetsValuesArriveThatMayTakeLong) {
   patient.strategy.rounds.budget = {.worst = minutes(1), .median = minutes(1)};
   SimulationOptions lossy = patient;
   lossy.strategy.rounds.budget = {.worst = seconds(10), .median = seconds(10)};
-  lossy.test.faults.loss = 0.05;
+  select_fault(FaultKind::loss, lossy.test.faults, 0.05);
   SimulationOptions batches = slow(StrategyKind::batched_tree);
   batches.strategy.flush_interval = seconds(10);
   SimulationOptions far = slow(StrategyKind::reliable_flood);
-  far.test.nodes = numbered_nodes(25);
-  far.test.latency = seconds(6);
+  far.test.load.nodes = numbered_nodes(25);
+  far.test.environment.latency = seconds(6);
   for (SimulationOptions options : {patient, lossy, batches, far}) {
     for (options.test.seed = 0; options.test.seed < 20; ++options.test.seed) {
       const SimulationResult result = simulate(options);

@@ -9,9 +9,10 @@
 #include "bruit/core/make_strategy.h"
 #include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/engine/virtual_time.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/judge/results.h"
-#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::virtual_challenges_test {
 namespace {
@@ -38,8 +39,8 @@ Outcome run(const TestOptions& options, StrategyKind kind) {
   strategy.kind = kind;
   run_virtual(engine, *make_host({.test = options, .strategy = strategy}, engine.host_context()));
   EXPECT_FALSE(engine.early_end()) << engine.early_end()->reason;
-  const CheckerResults checked =
-      check_workload(Workload::broadcast, engine.history(), engine.net(), options.availability);
+  const CheckerResults checked = check_workload(Workload::broadcast, engine.history(), engine.net(),
+                                                options.policy.availability);
   Outcome outcome;
   outcome.validity = validity_of(compose_results(checked));
   outcome.set_full = check_set_full(engine.history());
@@ -154,7 +155,7 @@ TEST(VirtualPartitions, NeverLoseAValueOfTwentyFiveNodesEither) {
     SCOPED_TRACE(to_string(kind));
     for (std::uint64_t seed = 0; seed < 5; ++seed) {
       TestOptions options = preset("3e", seed);
-      options.partition = true;
+      select_fault(FaultKind::partition, options.faults);
       const Outcome outcome = run(options, kind);
       EXPECT_EQ(outcome.validity, Validity::valid);
       EXPECT_EQ(outcome.never_complete, 0U);
@@ -165,7 +166,7 @@ TEST(VirtualPartitions, NeverLoseAValueOfTwentyFiveNodesEither) {
 TEST(VirtualNetwork, IdealHidesNothingOfTheLastHop) {
   TestOptions options = preset("3d");
   const Outcome artefacts = run(options, StrategyKind::tree);
-  options.network = NetworkModel::ideal;
+  options.environment.network = NetworkModel::ideal;
   const Outcome ideal = run(options, StrategyKind::tree);
   EXPECT_EQ(ideal.validity, Validity::valid);
   EXPECT_NE(ideal.median(), artefacts.median());

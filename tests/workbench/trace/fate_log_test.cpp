@@ -22,15 +22,15 @@ using std::chrono::seconds;
 // the answer.
 MessageFates fates_of(const std::string& faults) {
   SimulationOptions options{.test = {}, .strategy = {.kind = core::StrategyKind::flood}};
-  options.test.nodes = numbered_nodes(2);
-  options.test.concurrency = 2;
-  options.test.latency = milliseconds(100);
-  options.test.network = NetworkModel::ideal;
-  options.test.time_limit = seconds(5);
-  options.test.scenario = std::make_shared<const Scenario>(
-      parse_scenario("scenario 1\n" + faults + "1s client 1 broadcast\n",
-                     {options.test.nodes, options.test.concurrency, options.test.time_limit}));
-  FateLog log(options.test.nodes.size());
+  options.test.load.nodes = numbered_nodes(2);
+  options.test.load.concurrency = 2;
+  options.test.environment.latency = milliseconds(100);
+  options.test.environment.network = NetworkModel::ideal;
+  options.test.load.time_limit = seconds(5);
+  options.test.faults.scenario = std::make_shared<const Scenario>(parse_scenario(
+      "scenario 1\n" + faults + "1s client 1 broadcast\n",
+      {options.test.load.nodes, options.test.load.concurrency, options.test.load.time_limit}));
+  FateLog log(options.test.load.nodes.size());
   simulate(options, &log);
   return log.fates();
 }

@@ -7,7 +7,7 @@ namespace {
 
 TestOptions three_nodes() {
   TestOptions options;
-  options.nodes = numbered_nodes(3);
+  options.load.nodes = numbered_nodes(3);
   return options;
 }
 
@@ -39,7 +39,7 @@ std::string printed(const TestOptions& options, const Packet& shown) {
 
 TEST(PacketPrinter, ShowsMessagesAsNodesSeeThem) {
   TestOptions options = three_nodes();
-  options.log_net_send = true;
+  options.environment.log_net_send = true;
   EXPECT_EQ(printed(options, gossip),
             "send {\"id\":8,\"src\":\"n0\",\"dest\":\"n2\",\"body\":{\"type\":\"gossip\"}}\n");
   EXPECT_EQ(printed(options, request),
@@ -49,7 +49,7 @@ TEST(PacketPrinter, ShowsMessagesAsNodesSeeThem) {
 
 TEST(PacketPrinter, ShowsWhatStrategiesSay) {
   TestOptions options = three_nodes();
-  options.log_net_send = true;
+  options.environment.log_net_send = true;
   const Packet rumor =
       packet(Endpoint::node(0), Endpoint::node(2), core::Message(core::Rumor{core::Value("7")}));
   EXPECT_EQ(printed(options, rumor),
@@ -67,7 +67,7 @@ TEST(PacketPrinter, ShowsWhatStrategiesSay) {
 TEST(PacketPrinter, ShowsOnlyWhatWasAskedFor) {
   TestOptions options = three_nodes();
   EXPECT_EQ(printed(options, gossip), "");
-  options.log_net_recv = true;
+  options.environment.log_net_recv = true;
   EXPECT_EQ(printed(options, gossip),
             "recv {\"id\":8,\"src\":\"n0\",\"dest\":\"n2\",\"body\":{\"type\":\"gossip\"}}\n");
 }

@@ -12,11 +12,12 @@
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/compressed_output.h"
-#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::trace_reader_test {
 namespace {
@@ -110,7 +111,7 @@ TEST(TraceReader, ReadsBackAllThatAWriterWrites) {
     SimulationOptions options{.test = find_challenge("3c")->options, .strategy = {}};
     options.strategy.kind = kind;
     options.test.seed = 4;
-    options.test.faults = {true, 0.05, 0.02, true, true, true, true, true};
+    options.test.faults.kinds.merge(chaos());
     std::stringstream file;
     TraceWriter writer(file, options.test);
     const SimulationResult result = simulate(options, &writer);

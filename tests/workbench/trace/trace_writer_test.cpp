@@ -12,8 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/workloads/challenge.h"
+#include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/simulator/simulation.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::trace_writer_test {
 namespace {
@@ -45,12 +46,12 @@ std::vector<boost::json::object> lines_of(const std::string& trace) {
 SimulationOptions two_nodes() {
   SimulationOptions options;
   options.strategy.kind = core::StrategyKind::flood;
-  options.test.nodes = numbered_nodes(2);
-  options.test.concurrency = 2;
-  options.test.latency = microseconds(20'500);
-  options.test.network = NetworkModel::ideal;
-  options.test.time_limit = seconds(1);
-  options.test.scenario = std::make_shared<const Scenario>(Scenario{
+  options.test.load.nodes = numbered_nodes(2);
+  options.test.load.concurrency = 2;
+  options.test.environment.latency = microseconds(20'500);
+  options.test.environment.network = NetworkModel::ideal;
+  options.test.load.time_limit = seconds(1);
+  options.test.faults.scenario = std::make_shared<const Scenario>(Scenario{
       {{milliseconds(10), CutLinks{{{0}, {1}, false}}}},
       std::vector<TimedOperation>{{.at = {}, .client = 0},
                                   {.at = milliseconds(500), .client = 1, .what = {Verb::read}}}});
@@ -82,7 +83,7 @@ TEST(TraceWriter, WritesEveryEventOfEveryStrategyAsJson) {
     SimulationOptions options{.test = find_challenge("3c")->options, .strategy = {}};
     options.strategy.kind = kind;
     options.test.seed = 4;
-    options.test.faults = {true, 0.05, 0.02, true, true, true, true, true};
+    options.test.faults.kinds.merge(chaos());
     SimulationResult result;
     const auto lines = lines_of(trace_of(options, &result));
     std::set<std::uint64_t> sent;

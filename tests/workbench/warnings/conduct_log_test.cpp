@@ -20,9 +20,9 @@ using testing::IsEmpty;
 
 TestOptions two_nodes(Duration latency = {}) {
   TestOptions options;
-  options.nodes = {"n0", "n1"};
-  options.concurrency = 2;
-  options.latency = latency;
+  options.load.nodes = {"n0", "n1"};
+  options.load.concurrency = 2;
+  options.environment.latency = latency;
   return options;
 }
 
@@ -70,7 +70,7 @@ class Told {
   std::vector<std::string> findings() const {
     std::vector<std::string> texts;
     for (const Finding& finding : log.findings().sorted()) {
-      texts.push_back(describe(finding, options_.nodes));
+      texts.push_back(describe(finding, options_.load.nodes));
     }
     return texts;
   }
@@ -161,7 +161,7 @@ TEST(HeldBack, IsNoReproachToWhoWasFrozenMeanwhile) {
 
 TEST(HeldBack, IsNoReproachWhereANodeMayHaveToAskOthers) {
   TestOptions options = two_nodes();
-  options.workload = Workload::echo;
+  options.load.workload = Workload::echo;
   Told told(options);
   for (int i = 0; i < 30; ++i) told.operation("read", milliseconds(900));
   EXPECT_THAT(told.findings(), IsEmpty());
@@ -269,7 +269,7 @@ TEST(ConductLog, CountsBadAnswersAndKeepsTheFirstWithItsTime) {
 
 TEST(ConductLog, NotesOnlyMessagesToPeersThatMayNotExistYet) {
   TestOptions options;
-  options.nodes = {"n0", "n1", "n2"};
+  options.load.nodes = {"n0", "n1", "n2"};
   ConductLog log(options);
   const auto node = Endpoint::node;
   const auto pass = [&](Endpoint source, Endpoint destination) {
@@ -284,12 +284,12 @@ TEST(ConductLog, NotesOnlyMessagesToPeersThatMayNotExistYet) {
     for (const Finding& finding : log.findings().sorted()) count += finding.count;
     return count;
   };
-  pass(Endpoint::client(cluster_of(options).init_client(0)), node(0));
+  pass(Endpoint::client(cluster_of(options.load).init_client(0)), node(0));
   EXPECT_EQ(pass(node(0), node(0)), 0U);
   EXPECT_EQ(pass(node(0), node(1)), 1U);
   EXPECT_EQ(pass(node(1), node(0)), 1U) << "a reply is safe";
   EXPECT_EQ(pass(node(1), node(2)), 2U) << "passing the message on is not";
-  pass(Endpoint::client(cluster_of(options).topology_client(0)), node(0));
+  pass(Endpoint::client(cluster_of(options.load).topology_client(0)), node(0));
   EXPECT_EQ(pass(node(0), node(2)), 2U);
   pass(node(0), node(1));
   EXPECT_EQ(pass(node(1), node(2)), 2U) << "n0 had its topology, so all nodes exist";

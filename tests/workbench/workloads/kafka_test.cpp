@@ -12,11 +12,11 @@ namespace {
 struct KafkaClient : testing::Test {
   static TestOptions of_one_client() {
     TestOptions options;
-    options.workload = Workload::kafka;
-    options.concurrency = 1;
+    options.load.workload = Workload::kafka;
+    options.load.concurrency = 1;
     return options;
   }
-  KafkaRules rules{of_one_client()};
+  KafkaRules rules{of_one_client().load};
   Operation poll{.f = "poll", .value = Edn(EdnVector{{EdnVector{{Edn::keyword("poll")}}}})};
 };
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::series_test {
@@ -29,29 +30,29 @@ TEST(Series, IsInOrderAndAllIsTheBroadcastChallenges) {
 
 TEST(Series, HasTheOptionsOfThePages) {
   const auto options = [](std::string_view name) { return series_of(name).front()->options; };
-  EXPECT_EQ(options("1").nodes.size(), 1U);
-  EXPECT_EQ(options("2").rate, 1000);
-  EXPECT_TRUE(options("2").partition);
-  EXPECT_TRUE(std::holds_alternative<TotalAvailability>(options("2").availability));
-  EXPECT_EQ(options("4").workload, Workload::g_counter);
-  EXPECT_TRUE(options("4").partition);
+  EXPECT_EQ(options("1").load.nodes.size(), 1U);
+  EXPECT_EQ(options("2").load.rate, 1000);
+  EXPECT_TRUE(options("2").faults.has(FaultKind::partition));
+  EXPECT_TRUE(std::holds_alternative<TotalAvailability>(options("2").policy.availability));
+  EXPECT_EQ(options("4").load.workload, Workload::g_counter);
+  EXPECT_TRUE(options("4").faults.has(FaultKind::partition));
   for (const char* name : {"5a", "5b", "5c"}) {
-    EXPECT_EQ(options(name).workload, Workload::kafka);
-    EXPECT_EQ(options(name).concurrency, 2 * options(name).nodes.size());
-    EXPECT_EQ(options(name).rate, 1000);
-    EXPECT_EQ(options(name).time_limit, std::chrono::seconds(20));
-    EXPECT_FALSE(options(name).partition);
+    EXPECT_EQ(options(name).load.workload, Workload::kafka);
+    EXPECT_EQ(options(name).load.concurrency, 2 * options(name).load.nodes.size());
+    EXPECT_EQ(options(name).load.rate, 1000);
+    EXPECT_EQ(options(name).load.time_limit, std::chrono::seconds(20));
+    EXPECT_FALSE(options(name).faults.has(FaultKind::partition));
   }
   for (const char* name : {"6a", "6b", "6c"}) {
-    EXPECT_EQ(options(name).workload, Workload::txn_rw_register);
-    EXPECT_EQ(options(name).concurrency, 2 * options(name).nodes.size());
-    EXPECT_TRUE(std::holds_alternative<TotalAvailability>(options(name).availability));
+    EXPECT_EQ(options(name).load.workload, Workload::txn_rw_register);
+    EXPECT_EQ(options(name).load.concurrency, 2 * options(name).load.nodes.size());
+    EXPECT_TRUE(std::holds_alternative<TotalAvailability>(options(name).policy.availability));
   }
-  EXPECT_EQ(options("6a").consistency_models, "read-uncommitted");
-  EXPECT_FALSE(options("6b").partition);
-  EXPECT_TRUE(series_of("6b").back()->options.partition);
-  EXPECT_EQ(options("6c").consistency_models, "read-committed");
-  EXPECT_TRUE(options("6c").partition);
+  EXPECT_EQ(options("6a").policy.consistency_models, "read-uncommitted");
+  EXPECT_FALSE(options("6b").faults.has(FaultKind::partition));
+  EXPECT_TRUE(series_of("6b").back()->options.faults.has(FaultKind::partition));
+  EXPECT_EQ(options("6c").policy.consistency_models, "read-committed");
+  EXPECT_TRUE(options("6c").faults.has(FaultKind::partition));
 }
 
 }  // namespace

@@ -74,8 +74,8 @@ TEST(TxnGenerator, WritesEachKeyFromOneOnAndReplacesItWhenItIsUsedUp) {
 
 TEST(KafkaWorkload, DrawsSendsPollsAssignsAndCrashesAsTheOriginal) {
   TestOptions options;
-  options.workload = Workload::kafka;
-  options.concurrency = 10;
+  options.load.workload = Workload::kafka;
+  options.load.concurrency = 10;
   constexpr int operations = 200;
   // A rate of 10 operations a second, for 20 seconds.
   double sends = 0;
@@ -86,8 +86,8 @@ TEST(KafkaWorkload, DrawsSendsPollsAssignsAndCrashesAsTheOriginal) {
   double late_first_crashes = 0;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     Random random(seed, 2);
-    KafkaRules rules(options);
-    std::vector<std::uint32_t> workers(options.concurrency);
+    KafkaRules rules(options.load);
+    std::vector<std::uint32_t> workers(options.load.concurrency);
     std::iota(workers.begin(), workers.end(), 0U);
     bool has_crashed = false;
     double highest = 9;
@@ -122,13 +122,13 @@ TEST(KafkaWorkload, DrawsSendsPollsAssignsAndCrashesAsTheOriginal) {
 
 TEST(KafkaWorkload, AThirdOfAssignsHaveWhatNobodyPolled) {
   TestOptions options;
-  options.workload = Workload::kafka;
-  options.concurrency = 1;
+  options.load.workload = Workload::kafka;
+  options.load.concurrency = 1;
   double assigns = 0;
   double with_unseen = 0;
   std::int64_t offset = 0;
   Random random(7, 2);
-  KafkaRules rules(options);
+  KafkaRules rules(options.load);
   const std::vector<std::uint32_t> workers{0};
   for (int i = 0; i < 200'000; ++i) {
     Operation operation = rules.next(random, workers).operation;

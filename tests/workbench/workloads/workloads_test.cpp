@@ -25,8 +25,8 @@ using testing::MatchesRegex;
 
 struct WorkloadTest : testing::Test {
   void use(Workload workload, std::uint32_t concurrency = 5) {
-    options.workload = workload;
-    options.concurrency = concurrency;
+    options.load.workload = workload;
+    options.load.concurrency = concurrency;
     rules = make_workload(options, elements);
     free_workers.resize(concurrency);
     std::iota(free_workers.begin(), free_workers.end(), 0U);
@@ -94,10 +94,11 @@ TEST_F(WorkloadTest, ALoadThatIsWrittenDownAsksTheSameAgain) {
     history.elements = elements;
     std::stringstream file;
     write_history_edn(file, history);
-    const Scenario written{{}, load_of(read_history_edn(file, "history.edn"), options)};
-    const Scenario listed = parse_scenario(
-        to_text(written, options.nodes), {options.nodes, 10, options.time_limit, options.workload});
-    use(options.workload, 10);
+    const Scenario written{{}, load_of(read_history_edn(file, "history.edn"), options.load)};
+    const Scenario listed =
+        parse_scenario(to_text(written, options.load.nodes),
+                       {options.load.nodes, 10, options.load.time_limit, options.load.workload});
+    use(options.load.workload, 10);
     ASSERT_EQ(listed.operations->size(), load.size());
     for (std::size_t i = 0; i < load.size(); ++i) {
       const Operation again = rules->listed(listed.operations->at(i).what);
@@ -257,7 +258,7 @@ TEST_F(WorkloadTest, LinKvGoesOnToTheNextKeyWhenTwentyProcessesHaveTouchedOne) {
 TEST_F(WorkloadTest, LinKvWaitsTenTimesTheLatencyAndAtLeastASecond) {
   use(Workload::lin_kv, 10);
   EXPECT_EQ(rules->timeout(), std::chrono::seconds(1));
-  options.latency = std::chrono::milliseconds(300);
+  options.environment.latency = std::chrono::milliseconds(300);
   use(Workload::lin_kv, 10);
   EXPECT_EQ(rules->timeout(), std::chrono::seconds(3));
   use(Workload::g_set);

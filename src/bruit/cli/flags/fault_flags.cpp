@@ -30,6 +30,7 @@ namespace bruit::cli {
 namespace {
 
 using workbench::FaultHosts;
+using workbench::FaultKind;
 
 std::string read_file(const std::string& flag, const std::string& path, const workbench::InputLimit& limit) {
   try {
@@ -42,10 +43,11 @@ std::string read_file(const std::string& flag, const std::string& path, const wo
 // A sweep applies its flags to each of its points, so the note is printed only once.
 void note_replaced_delay(const workbench::FaultOptions& faults) {
   std::vector<std::string_view> names;
-  if (faults.reorder) names.emplace_back("reorder");
-  if (faults.jitter && !faults.start_noise) names.emplace_back("jitter");
-  if (faults.slow_host) names.emplace_back("slow-host");
-  if (faults.start_noise) names.emplace_back("start-noise");
+  if (faults.has(FaultKind::reorder)) names.emplace_back("reorder");
+  if (faults.has(FaultKind::jitter) && !faults.has(FaultKind::start_noise))
+    names.emplace_back("jitter");
+  if (faults.has(FaultKind::slow_host)) names.emplace_back("slow-host");
+  if (faults.has(FaultKind::start_noise)) names.emplace_back("start-noise");
   static std::atomic_flag is_noted;
   if (names.size() < 2 || is_noted.test_and_set()) return;
   terminal::warn("note: {} replaces {}, because both set the extra delay of messages\n",
@@ -53,7 +55,8 @@ void note_replaced_delay(const workbench::FaultOptions& faults) {
 }
 
 // Returns why a program cannot have the faults of these hosts, or nothing if it can.
-std::string obstacle_for_programs(FaultHosts hosts, const workbench::TestOptions& options) {
+std::string obstacle_for_programs(FaultHosts hosts,
+                                  const workbench::EnvironmentOptions& environment) {
   switch (hosts) {
     case FaultHosts::members:
     case FaultHosts::members_with_journals:
@@ -62,18 +65,18 @@ std::string obstacle_for_programs(FaultHosts hosts, const workbench::TestOptions
           "test --strategy rounds without --bin",
           workbench::names_of_faults({FaultHosts::members, FaultHosts::members_with_journals}));
     case FaultHosts::without_sockets:
-      if (!options.sockets) break;
+      if (!environment.sockets) break;
       return fmt::format(
           "the packets of sockets do not pass the shared queue of {}. Remove that fault, or use "
           "slow-link",
           workbench::names_of_faults({hosts}));
     case FaultHosts::clocks:
     case FaultHosts::wall_clocks:
-      if (options.virtual_time) break;
+      if (environment.virtual_time) break;
       return "clock faults cannot be injected into a program in real time. Add --virtual-time, "
              "or remove them";
     case FaultHosts::sockets:
-      if (options.sockets) break;
+      if (environment.sockets) break;
       return fmt::format("{} strike the segments of TCP. Use --app, --server or --sockets",
                          workbench::names_of_faults({hosts}));
     case FaultHosts::applications:  // The reader of schedules has checked that.
@@ -87,11 +90,12 @@ std::string obstacle_for_programs(FaultHosts hosts, const workbench::TestOptions
 }
 
 // The same for a built-in strategy. check_open_cluster() covers the faults of members.
-std::string obstacle_for_strategies(FaultHosts hosts, const workbench::TestOptions& options) {
+std::string obstacle_for_strategies(FaultHosts hosts,
+                                    const workbench::EnvironmentOptions& environment) {
   constexpr std::string_view lack =
       "need nodes with journals. Add --journal, with --strategy rounds";
-  if (hosts == FaultHosts::sockets) return obstacle_for_programs(hosts, options);
-  if (options.may_have_journals()) return {};
+  if (hosts == FaultHosts::sockets) return obstacle_for_programs(hosts, environment);
+  if (environment.may_have_journals()) return {};
   if (hosts == FaultHosts::journals || hosts == FaultHosts::directories) {
     return fmt::format("{} faults {}",
                        workbench::names_of_faults({FaultHosts::journals, FaultHosts::directories}),
@@ -109,10 +113,10 @@ std::vector<std::string> nemesis_of(const CLI::App& app) {
 // TestFlags has selected the faults of --nemesis that have Jepsen's distribution.
 void select_faults(const std::vector<std::string>& of_faults,
                    const std::vector<std::string>& of_nemesis, FaultFlags::Nodes nodes,
-                   workbench::TestOptions& options) {
+                   workbench::FaultOptions& options) {
   std::vector<NamedFault> faults = parse_random_faults("--faults", of_faults);
   for (const NamedFault& fault : parse_random_faults("--nemesis", of_nemesis)) {
-    if (fault.is_optional || row_of(fault.kind).random.nemesis == nullptr) faults.push_back(fault);
+    if (fault.is_optional || !row_of(fault.kind).random.is_of_jepsen()) faults.push_back(fault);
   }
   // A value such as that of loss=0 replaces the default of a group, wherever it stands.
   std::ranges::stable_partition(faults, &NamedFault::is_optional);
@@ -188,7 +192,7 @@ void check_open_cluster(const workbench::SimulationOptions& options) {
                                "the node program needs a fixed list of members. Remove this flag");
   }
   constexpr auto remove_after_max = std::chrono::hours(24 * 7);
-  if (options.test.remove_after > remove_after_max) {
+  if (options.test.environment.remove_after > remove_after_max) {
     throw CLI::ValidationError("--remove-after", "is too long; expected at most a week (168h)");
   }
 }
@@ -253,28 +257,28 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
       throw CLI::ValidationError("--faults", fmt::format("{} is given twice", name));
     }
   }
-  select_faults(faults_, nemesis_of(*app_), nodes, options);
+  select_faults(faults_, nemesis_of(*app_), nodes, options.faults);
   note_replaced_delay(options.faults);
-  if (regions_ > options.nodes.size()) {
+  if (regions_ > options.load.nodes.size()) {
     throw CLI::ValidationError(
         "--regions",
         fmt::format(
             "{} regions for {} nodes: each region needs at least one node. Raise --node-count",
-            regions_, options.nodes.size()));
+            regions_, options.load.nodes.size()));
   }
-  options.capacity = capacity_;
-  options.start_spread = start_spread_;
-  options.remove_after = remove_after_;
-  options.regions = regions_;
-  options.region_latency = std::chrono::duration_cast<workbench::Duration>(
+  options.environment.capacity = capacity_;
+  options.environment.start_spread = start_spread_;
+  options.environment.remove_after = remove_after_;
+  options.environment.regions = regions_;
+  options.environment.region_latency = std::chrono::duration_cast<workbench::Duration>(
       std::chrono::duration<double, std::milli>(region_latency_ms_));
   if (!latency_matrix_.empty()) read_latency_matrix(options);
   if (!latency_replay_.empty()) read_latency_replay(options);
   if (!schedule_.empty()) read_schedule(options);
   check_nodes(options, nodes);
   if (nodes == Nodes::programs) {  // chaos omits what a program cannot have
-    options.faults.disk = false;
-    options.faults.drift = options.faults.drift && options.virtual_time;
+    options.faults.kinds.erase(FaultKind::disk);
+    if (!options.environment.virtual_time) options.faults.kinds.erase(FaultKind::drift);
   }
 }
 
@@ -283,8 +287,8 @@ void FaultFlags::check_nodes(workbench::TestOptions& options, Nodes nodes) const
   NeededHosts needed;
   add_needed_hosts("--faults", faults_, needed);
   add_needed_hosts("--nemesis", nemesis_of(*app_), needed);
-  if (options.scenario != nullptr) {
-    for (const workbench::TimedFault& timed : options.scenario->faults) {
+  if (options.faults.scenario != nullptr) {
+    for (const workbench::TimedFault& timed : options.faults.scenario->faults) {
       needed.try_emplace(row_of(timed.fault).hosts, "--schedule");
     }
   }
@@ -294,18 +298,19 @@ void FaultFlags::check_nodes(workbench::TestOptions& options, Nodes nodes) const
     needed.try_emplace(FaultHosts::sandbox, disk->second);
   }
   if (const auto sandbox = needed.find(FaultHosts::sandbox); sandbox != needed.end()) {
-    if (nodes != Nodes::programs || options.skip_waiting) {
+    if (nodes != Nodes::programs || options.environment.skip_waiting) {
       throw CLI::ValidationError(
           sandbox->second,
           fmt::format("{} need a program in virtual time. Use bruit test with --bin, and without "
                       "--skip-waiting",
                       workbench::names_of_faults({FaultHosts::sandbox})));
     }
-    options.virtual_time = true;
+    options.environment.virtual_time = true;
   }
   for (const auto& [hosts, flag] : needed) {
-    const std::string obstacle = nodes == Nodes::programs ? obstacle_for_programs(hosts, options)
-                                                          : obstacle_for_strategies(hosts, options);
+    const std::string obstacle = nodes == Nodes::programs
+                                     ? obstacle_for_programs(hosts, options.environment)
+                                     : obstacle_for_strategies(hosts, options.environment);
     if (!obstacle.empty()) throw CLI::ValidationError(flag, obstacle);
   }
 }
@@ -316,11 +321,12 @@ void FaultFlags::read_schedule(workbench::TestOptions& options) const {
                                "cannot be combined with --faults; give only one of them");
   }
   try {
-    options.scenario = std::make_shared<const workbench::Scenario>(workbench::parse_scenario(
-        read_file("--schedule", schedule_, workbench::schedule_limit), {.nodes = options.nodes,
-                                                             .clients = options.concurrency,
-                                                             .time_limit = options.time_limit,
-                                                             .workload = options.workload}));
+    options.faults.scenario = std::make_shared<const workbench::Scenario>(
+        workbench::parse_scenario(read_file("--schedule", schedule_, workbench::schedule_limit),
+                                  {.nodes = options.load.nodes,
+                                   .clients = options.load.concurrency,
+                                   .time_limit = options.load.time_limit,
+                                   .workload = options.load.workload}));
   } catch (const workbench::ScenarioError& error) {
     throw CLI::ValidationError("--schedule", schedule_ + ": " + error.what());
   }
@@ -333,13 +339,13 @@ void FaultFlags::read_latency_replay(workbench::TestOptions& options) const {
   }
   const std::string text = read_file("--latency-replay", latency_replay_, workbench::latency_replay_limit);
   try {
-    options.latency_replay = std::make_shared<const workbench::LatencyReplay>(
-        workbench::parse_latency_replay(text, options.nodes));
+    options.environment.latency_replay = std::make_shared<const workbench::LatencyReplay>(
+        workbench::parse_latency_replay(text, options.load.nodes));
   } catch (const std::invalid_argument& error) {
     throw CLI::ValidationError("--latency-replay", latency_replay_ + ": " + error.what());
   }
   // Recorded delays already include the time that a message waited for its receiver.
-  options.network = workbench::NetworkModel::ideal;
+  options.environment.network = workbench::NetworkModel::ideal;
 }
 
 void FaultFlags::read_latency_matrix(workbench::TestOptions& options) const {
@@ -350,12 +356,13 @@ void FaultFlags::read_latency_matrix(workbench::TestOptions& options) const {
   try {
     auto matrix = workbench::parse_latency_matrix(
         read_file("--latency-matrix", latency_matrix_, workbench::latency_matrix_limit));
-    if (matrix.regions.size() > options.nodes.size()) {
+    if (matrix.regions.size() > options.load.nodes.size()) {
       throw workbench::LatencyMatrixError(fmt::format(
           "{} regions for {} nodes: each region needs at least one node. Raise --node-count",
-          matrix.regions.size(), options.nodes.size()));
+          matrix.regions.size(), options.load.nodes.size()));
     }
-    options.latency_matrix = std::make_shared<const workbench::LatencyMatrix>(std::move(matrix));
+    options.environment.latency_matrix =
+        std::make_shared<const workbench::LatencyMatrix>(std::move(matrix));
   } catch (const workbench::LatencyMatrixError& error) {
     throw CLI::ValidationError("--latency-matrix", latency_matrix_ + ": " + error.what());
   }

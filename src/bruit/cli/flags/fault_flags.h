@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/simulator/invariants/invariants.h"
-#include "bruit/workbench/options/options.h"
 #include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::cli {
@@ -59,7 +59,7 @@ class FaultFlags {
   std::string latency_matrix_;
   std::string latency_replay_;
   workbench::Duration start_spread_{};
-  workbench::Duration remove_after_ = workbench::TestOptions().remove_after;
+  workbench::Duration remove_after_ = workbench::EnvironmentOptions().remove_after;
   workbench::Expectations expectations_;
 };
 

@@ -24,7 +24,6 @@ namespace {
 
 using workbench::FaultHosts;
 using workbench::FaultKind;
-using workbench::FaultOptions;
 using workbench::FaultRow;
 using workbench::FaultSet;
 using workbench::row_of;
@@ -32,10 +31,10 @@ using Default = workbench::HuntedFaults::Default;
 
 bool is_random(const FaultRow& row) { return !row.random.help.empty(); }
 bool takes_probability(const FaultRow& row) {
-  return std::holds_alternative<double FaultOptions::*>(row.random.field);
+  return std::holds_alternative<double>(row.random.usual);
 }
 bool takes_time(const FaultRow& row) {
-  return std::holds_alternative<workbench::Duration FaultOptions::*>(row.random.field);
+  return std::holds_alternative<workbench::Duration>(row.random.usual);
 }
 
 std::string form_of(const FaultRow& row) {
@@ -183,16 +182,13 @@ std::vector<NamedFault> parse_random_faults(const std::string& flag,
 
 // Each kind has its own random stream, so it occurs among the others exactly if it occurs alone.
 void note_absent_faults(const workbench::TestOptions& options) {
-  if (options.scenario != nullptr || options.random_options) return;
-  workbench::TestOptions calm = options;
-  calm.faults = {};
-  for (const FaultRow& row : workbench::fault_rows()) {
-    if (row.random.nemesis != nullptr) calm.*row.random.nemesis = false;
-  }
+  if (options.faults.scenario != nullptr || options.environment.random_options) return;
   const auto is_absent = [&](const FaultRow& row) {
-    if (!row.random.recurs || !is_selected(row, options) || !can_occur(row, options)) return false;
-    workbench::TestOptions alone = calm;
-    select_fault(row.kind, alone);
+    if (!row.random.recurs || !is_selected(row.kind, options.faults) || !can_occur(row, options))
+      return false;
+    workbench::TestOptions alone = options;
+    alone.faults.kinds.clear();
+    select_fault(row.kind, alone.faults);
     return workbench::generate_faults(alone).faults.empty();
   };
   const auto names = describe_rows(is_absent, [](const FaultRow& row) { return row.name; });
@@ -205,8 +201,8 @@ void note_absent_faults(const workbench::TestOptions& options) {
 bool can_occur(const FaultRow& row, const workbench::TestOptions& options) {
   const bool needs_journals =
       row.hosts == FaultHosts::journals || row.hosts == FaultHosts::members_with_journals;
-  return (options.nodes.size() > 1 || !row.needs_peers) &&
-         (options.may_have_journals() || !needs_journals);
+  return (options.load.nodes.size() > 1 || !row.needs_peers) &&
+         (options.environment.may_have_journals() || !needs_journals);
 }
 
 std::vector<FaultKind> parse_hunted_faults(std::span<const std::string> words,
@@ -298,9 +294,8 @@ std::string faults_help() {
 }
 
 std::string nemesis_choices() {
-  const auto names =
-      describe_rows([](const FaultRow& row) { return row.random.nemesis != nullptr; },
-                    [](const FaultRow& row) { return row.name; });
+  const auto names = describe_rows([](const FaultRow& row) { return row.random.is_of_jepsen(); },
+                                   [](const FaultRow& row) { return row.name; });
   return fmt::format("{{none,{}}}", fmt::join(names, ","));
 }
 

@@ -7,7 +7,7 @@
 
 #include "bruit/cli/flags/fault_flags.h"
 #include "bruit/flag_parsers/idle_flag.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::cli {
 

@@ -19,13 +19,13 @@ namespace {
 // Warns if `rounds` will be late even without faults.
 void warn_of_budget(const core::StrategyOptions& options, const workbench::TestOptions& test) {
   if (options.kind != core::StrategyKind::rounds) return;
-  const auto count = static_cast<std::uint32_t>(test.nodes.size());
-  if (core::can_keep_budget(options.rounds, count, test.latency)) return;
+  const auto count = static_cast<std::uint32_t>(test.load.nodes.size());
+  if (core::can_keep_budget(options.rounds, count, test.environment.latency)) return;
   const core::Budget& budget = options.rounds.budget;
   terminal::warn(
       "warning: values may be late: {} nodes with hops of {:.0f} ms{} cannot meet --max-latency "
       "{:.0f}ms --median-latency {:.0f}ms. Raise the budget\n",
-      count, workbench::milliseconds_of(test.latency),
+      count, workbench::milliseconds_of(test.environment.latency),
       options.rounds.fan_out < count - 1 ? fmt::format(" and --fan-out {}", options.rounds.fan_out)
                                          : std::string(),
       workbench::milliseconds_of(budget.worst), workbench::milliseconds_of(budget.median));
@@ -70,7 +70,7 @@ workbench::SimulationOptions SimulatedStrategy::simulation(workbench::TestOption
                               core::format_duration(sync_),
                               core::format_duration(workbench::client_timeout)));
   }
-  if (journal_) options.test.journal_sync = sync_;
+  if (journal_) options.test.environment.journal_sync = sync_;
   if (through_codec_) options.host = workbench::host_shipped_nodes;
   warn_of_budget(options.strategy, options.test);
   return options;

@@ -47,14 +47,14 @@ workbench::SimulationOptions SimulationFlags::options(OnIdleFlag on_idle) const 
     budget = preset->budget;
   }
   test = test_.options(std::move(test));
-  if (test.workload != workbench::Workload::broadcast) {
+  if (test.load.workload != workbench::Workload::broadcast) {
     throw CLI::ValidationError(
         "--workload",
         "only broadcast can be simulated. To test another workload, run bruit test --bin PROGRAM");
   }
   workbench::SimulationOptions options = strategy_.simulation(std::move(test), budget, on_idle);
-  options.test.random_options = random_options_;
-  options.test.keys = keys_;
+  options.test.environment.random_options = random_options_;
+  options.test.load.keys = keys_;
   faults_.apply_to(options.test, FaultFlags::Nodes::strategies);
   if (workbench::is_open_cluster(options.test)) check_open_cluster(options);
   for (const IdleFlag& idle : idle_test_flags(app_, options.test, FaultFlags::Nodes::strategies)) {

@@ -105,15 +105,15 @@ void SocketFlags::expect_room_for(std::size_t nodes) const {
 }
 
 void SocketFlags::apply_to(workbench::TestOptions& options) const {
-  expect_room_for(options.nodes.size());
-  options.sockets = options.sockets || has_sockets();
-  options.subnet = subnet_;
-  options.server = server_;
-  options.server_shares_files = shares_files_;
-  options.keeps_payloads = keeps_payloads_;
-  options.check_repeat = check_repeat_;
-  if (date_) options.date = date_;
-  options.virtual_time = options.virtual_time || flag_given().has_value();
+  expect_room_for(options.load.nodes.size());
+  options.environment.sockets = options.environment.sockets || has_sockets();
+  options.environment.subnet = subnet_;
+  options.environment.server = server_;
+  options.environment.server_shares_files = shares_files_;
+  options.environment.keeps_payloads = keeps_payloads_;
+  options.environment.check_repeat = check_repeat_;
+  if (date_) options.environment.date = date_;
+  options.environment.virtual_time = options.environment.virtual_time || flag_given().has_value();
 }
 
 void SocketFlags::expect_none() const {
@@ -127,8 +127,10 @@ void SocketFlags::expect_none() const {
 
 void check_faults_of_servers(const workbench::TestOptions& options) {
   using workbench::DoubleMessage, workbench::HoldMessage, workbench::LoseMessage;
-  if ((options.server.empty() && !options.application) || options.scenario == nullptr) return;
-  if (workbench::has_fault<LoseMessage, DoubleMessage, HoldMessage>(*options.scenario)) {
+  if ((options.environment.server.empty() && !options.environment.application) ||
+      options.faults.scenario == nullptr)
+    return;
+  if (workbench::has_fault<LoseMessage, DoubleMessage, HoldMessage>(*options.faults.scenario)) {
     throw CLI::ValidationError("--schedule",
                                "faults of single messages do not apply to the sockets of a server. "
                                "Use loss, duplicate, stall or cut");

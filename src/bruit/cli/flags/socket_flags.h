@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::cli {
 

@@ -67,26 +67,25 @@ std::string check_workload(const std::string& name) {
 }
 
 // Clients of lin-kv work in groups.
-void check_lin_kv_clients(const workbench::TestOptions& options) {
-  const auto group = 2 * options.nodes.size();
-  if (options.concurrency % group == 0) return;
+void check_lin_kv_clients(const workbench::LoadOptions& load) {
+  const auto group = 2 * load.nodes.size();
+  if (load.concurrency % group == 0) return;
   throw CLI::ValidationError("--concurrency",
                              fmt::format("lin-kv cannot use {} clients, because it needs a "
                                          "multiple of two per node. Use 2n ({} clients), 4n, ...",
-                                         options.concurrency, group));
+                                         load.concurrency, group));
 }
 
 // Lists may have spaces around their commas: "n1, n2".
 std::string trimmed(const std::string& word) { return std::string(workbench::trim(word)); }
 
 // It replaces the nemesis of a challenge. FaultFlags selects the faults that Jepsen does not have.
-void select_nemesis(const std::vector<std::string>& words, workbench::TestOptions& options) {
-  for (const workbench::FaultRow& row : workbench::fault_rows()) {
-    if (row.random.nemesis != nullptr) options.*row.random.nemesis = false;
-  }
+void replace_nemesis(const std::vector<std::string>& words, workbench::FaultOptions& faults) {
+  clear_nemesis(faults);
   for (const NamedFault& fault : parse_random_faults("--nemesis", words)) {
-    const auto field = row_of(fault.kind).random.nemesis;
-    if (field != nullptr && !fault.is_optional) options.*field = true;
+    if (row_of(fault.kind).random.is_of_jepsen() && !fault.is_optional) {
+      select_nemesis(fault.kind, faults);
+    }
   }
 }
 
@@ -367,51 +366,53 @@ std::vector<std::string> TestFlags::nodes() const {
 }
 
 workbench::TestOptions TestFlags::options(workbench::TestOptions options) const {
-  if (has_load_flags_) options.workload = *workbench::parse_workload(workload_);
-  if (auto given = nodes(); !given.empty()) options.nodes = std::move(given);
-  if (rate_) options.rate = *rate_;
-  if (time_limit_seconds_) options.time_limit = from_seconds(*time_limit_seconds_);
-  const bool is_lin_kv = options.workload == workbench::Workload::lin_kv;
+  if (has_load_flags_) options.load.workload = *workbench::parse_workload(workload_);
+  if (auto given = nodes(); !given.empty()) options.load.nodes = std::move(given);
+  if (rate_) options.load.rate = *rate_;
+  if (time_limit_seconds_) options.load.time_limit = from_seconds(*time_limit_seconds_);
+  const bool is_lin_kv = options.load.workload == workbench::Workload::lin_kv;
   if (has_load_flags_) {
-    options.concurrency = parse_concurrency(
-        concurrency_.value_or(is_lin_kv ? "2n" : default_concurrency), options.nodes.size());
+    options.load.concurrency = parse_concurrency(
+        concurrency_.value_or(is_lin_kv ? "2n" : default_concurrency), options.load.nodes.size());
   }
-  if (is_lin_kv) check_lin_kv_clients(options);
-  if (latency_ms_) options.latency = from_seconds(*latency_ms_ / 1000);
+  if (is_lin_kv) check_lin_kv_clients(options.load);
+  if (latency_ms_) options.environment.latency = from_seconds(*latency_ms_ / 1000);
   if (latency_distribution_) {
-    options.latency_distribution = *workbench::parse_latency_distribution(*latency_distribution_);
+    options.environment.latency_distribution =
+        *workbench::parse_latency_distribution(*latency_distribution_);
   }
-  if (topology_) options.topology = *workbench::parse_topology(*topology_);
-  if (!nemesis_.empty()) select_nemesis(nemesis_, options);
+  if (topology_) options.load.topology = *workbench::parse_topology(*topology_);
+  if (!nemesis_.empty()) replace_nemesis(nemesis_, options.faults);
   if (!nemesis_shape_.empty()) {
-    options.partition_shape = workbench::parse_partition_shape(nemesis_shape_);
-    if (nemesis_.empty()) options.partition = true;  // who names a shape wants partitions
+    options.faults.partition_shape = workbench::parse_partition_shape(nemesis_shape_);
+    if (nemesis_.empty()) select_fault(workbench::FaultKind::partition, options.faults);
   }
-  if (recovery_seconds_) options.recovery = from_seconds(*recovery_seconds_);
-  if (warm_up_seconds_) options.warm_up = from_seconds(*warm_up_seconds_);
-  if (client_timeout_seconds_) options.request_timeout = from_seconds(*client_timeout_seconds_);
+  if (recovery_seconds_) options.load.recovery = from_seconds(*recovery_seconds_);
+  if (warm_up_seconds_) options.load.warm_up = from_seconds(*warm_up_seconds_);
+  if (client_timeout_seconds_)
+    options.load.request_timeout = from_seconds(*client_timeout_seconds_);
   if (nemesis_interval_seconds_) {
-    options.nemesis_interval = from_seconds(*nemesis_interval_seconds_);
+    options.faults.interval = from_seconds(*nemesis_interval_seconds_);
   }
-  if (max_txn_length_) options.max_txn_length = *max_txn_length_;
-  if (max_writes_per_key_) options.max_writes_per_key = *max_writes_per_key_;
-  if (key_count_) options.key_count = *key_count_;
-  options.only_operations = only_operations_;
-  std::sort(options.only_operations.begin(), options.only_operations.end());
-  if (consistency_models_) options.consistency_models = *consistency_models_;
-  if (availability_) options.availability = parse_availability(*availability_);
+  if (max_txn_length_) options.load.max_txn_length = *max_txn_length_;
+  if (max_writes_per_key_) options.load.max_writes_per_key = *max_writes_per_key_;
+  if (key_count_) options.load.key_count = *key_count_;
+  options.load.only_operations = only_operations_;
+  std::sort(options.load.only_operations.begin(), options.load.only_operations.end());
+  if (consistency_models_) options.policy.consistency_models = *consistency_models_;
+  if (availability_) options.policy.availability = parse_availability(*availability_);
   options.seed = seed_ ? *seed_ : random_seed();
-  options.network = *workbench::parse_network_model(network_);
-  options.skip_waiting = skip_waiting_;
-  options.virtual_time = virtual_time_;
-  options.strict = strict_;
-  options.complete = complete_;
-  if (complete_ && has_transactions(options.workload)) {
-    expect_models_with_rules(options.consistency_models);
+  options.environment.network = *workbench::parse_network_model(network_);
+  options.environment.skip_waiting = skip_waiting_;
+  options.environment.virtual_time = virtual_time_;
+  options.policy.strict = strict_;
+  options.policy.complete = complete_;
+  if (complete_ && has_transactions(options.load.workload)) {
+    expect_models_with_rules(options.policy.consistency_models);
   }
-  options.log_stderr = log_stderr_;
-  options.log_net_send = log_net_send_;
-  options.log_net_recv = log_net_recv_;
+  options.environment.log_stderr = log_stderr_;
+  options.environment.log_net_send = log_net_send_;
+  options.environment.log_net_recv = log_net_recv_;
   return options;
 }
 

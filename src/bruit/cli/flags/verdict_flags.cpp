@@ -16,13 +16,13 @@ namespace bruit::cli {
 namespace {
 
 // For a check that asks every node, and expects `count` of them to succeed.
-void expect_enough_nodes(const workbench::TestOptions& test, const char* check_flag,
+void expect_enough_nodes(const workbench::LoadOptions& load, const char* check_flag,
                          const char* count_flag, std::uint32_t count) {
-  const std::string nodes = workbench::count_of(test.nodes.size(), "node");
-  if (count > test.nodes.size()) {
+  const std::string nodes = workbench::count_of(load.nodes.size(), "node");
+  if (count > load.nodes.size()) {
     throw CLI::ValidationError(count_flag, "the cluster has only " + nodes);
   }
-  if (test.concurrency < test.nodes.size()) {
+  if (load.concurrency < load.nodes.size()) {
     throw CLI::ValidationError(
         check_flag,
         fmt::format("each of the {} needs a client. Use --concurrency 1n or more", nodes));
@@ -82,27 +82,27 @@ void VerdictFlags::add_to(CLI::App& app) {
 }
 
 void VerdictFlags::apply_to(workbench::TestOptions& test) const {
-  test.allows_failures = allows_failures_;
-  test.requires_proof = requires_proof_;
-  test.fails_on = fails_on_;
-  test.event_limit = event_limit_;
-  if (event_limit_ && !test.virtual_time) {
+  test.policy.allows_failures = allows_failures_;
+  test.policy.requires_proof = requires_proof_;
+  test.policy.fails_on = fails_on_;
+  test.environment.event_limit = event_limit_;
+  if (event_limit_ && !test.environment.virtual_time) {
     terminal::warn("note: --event-limit has no effect without --bin and --virtual-time\n");
   }
   if (recovery_seconds_) {
-    expect_enough_nodes(test, "--expect-recovery", "--serving-nodes", serving_nodes_);
-    test.expected_recovery = rounded_seconds(*recovery_seconds_);
-    test.serving_nodes = serving_nodes_;
+    expect_enough_nodes(test.load, "--expect-recovery", "--serving-nodes", serving_nodes_);
+    test.policy.expected_recovery = rounded_seconds(*recovery_seconds_);
+    test.policy.serving_nodes = serving_nodes_;
   }
   if (!read_seconds_) return;
-  if (!can_read_back(test.workload)) {
+  if (!can_read_back(test.load.workload)) {
     throw CLI::ValidationError("--expect-reads",
                                fmt::format("the workload {} has no read to repeat. Remove the flag",
-                                           to_string(test.workload)));
+                                           to_string(test.load.workload)));
   }
-  expect_enough_nodes(test, "--expect-reads", "--reading-nodes", reading_nodes_);
-  test.expected_reads = rounded_seconds(*read_seconds_);
-  test.reading_nodes = reading_nodes_;
+  expect_enough_nodes(test.load, "--expect-reads", "--reading-nodes", reading_nodes_);
+  test.policy.expected_reads = rounded_seconds(*read_seconds_);
+  test.policy.reading_nodes = reading_nodes_;
 }
 
 }  // namespace bruit::cli

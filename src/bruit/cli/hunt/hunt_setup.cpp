@@ -36,11 +36,11 @@
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/findings/case_flags.h"
 #include "bruit/workbench/judge/judge.h"
-#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/runs/process_jobs.h"
 #include "bruit/workbench/runs/shims.h"
 #include "bruit/workbench/runs/strategy_jobs.h"
 #include "bruit/workbench/runs/system_obstacles.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {
 namespace {
@@ -476,10 +476,10 @@ workbench::HuntPlan HuntSetup::plan_of_cluster() const {
 std::vector<std::string> HuntSetup::common_flags(const workbench::HuntPlan& plan) const {
   std::vector<std::string> flags = sockets_.words();
   if (plan.challenge && has_transactions(plan.workload)) {
-    flags.insert(flags.end(), {"--consistency-models", plan.challenge->consistency_models});
+    flags.insert(flags.end(), {"--consistency-models", plan.challenge->policy.consistency_models});
   }
   if (plan.challenge &&
-      std::holds_alternative<workbench::TotalAvailability>(plan.challenge->availability)) {
+      std::holds_alternative<workbench::TotalAvailability>(plan.challenge->policy.availability)) {
     flags.insert(flags.end(), {"--availability", "total"});
   }
   if (!models_.empty()) flags.insert(flags.end(), {"--consistency-models", models_});

@@ -105,8 +105,8 @@ std::string what_is_explored(const workbench::ExploreOptions& options, std::stri
   const auto& simulation = options.simulation;
   std::string text(core::to_string(simulation.strategy.kind));
   if (!challenge.empty()) text += fmt::format(" on {}", challenge);
-  text += fmt::format(": {} nodes, latency {:g} ms", simulation.test.nodes.size(),
-                      workbench::milliseconds_of(simulation.test.latency));
+  text += fmt::format(": {} nodes, latency {:g} ms", simulation.test.load.nodes.size(),
+                      workbench::milliseconds_of(simulation.test.environment.latency));
   if (simulation.strategy.kind == core::StrategyKind::rounds) {
     const core::Budget& budget = simulation.strategy.rounds.budget;
     text += fmt::format(", budget {}, median {}", core::format_duration(budget.worst),
@@ -188,7 +188,7 @@ std::vector<std::string> story_of(const FoundPattern& pattern) {
   std::vector<std::string> story;
   // With `moments` the value stands among the deviations.
   for (const auto& operation : operations(
-           pattern.placement, static_cast<std::uint32_t>(pattern.options.test.nodes.size()))) {
+           pattern.placement, static_cast<std::uint32_t>(pattern.options.test.load.nodes.size()))) {
     story.push_back(fmt::format("a client of n{} broadcasts a value, at {}", operation.client,
                                 core::format_duration(operation.at)));
   }
@@ -201,7 +201,7 @@ std::string schedule_of(const FoundPattern& pattern, const std::string& command)
   for (const auto& line : story_of(pattern)) text += fmt::format("#   {}\n", line);
   text += fmt::format("# {}\n", command);
   const auto& test = pattern.options.test;
-  return text + workbench::to_text(*test.scenario, test.nodes);
+  return text + workbench::to_text(*test.faults.scenario, test.load.nodes);
 }
 
 json::object exploration_json(const workbench::ExploreOptions& options,
@@ -216,11 +216,12 @@ json::object exploration_json(const workbench::ExploreOptions& options,
     const FoundPattern& found = *exploration.smallest;
     const auto& test = found.options.test;
     const auto story = story_of(found);
-    smallest = json::object{{"values", to_string(found.placement)},
-                            {"what", found.what},
-                            {"story", json::array(story.begin(), story.end())},
-                            {"schedule", workbench::to_text(*test.scenario, test.nodes)},
-                            {"command", command}};
+    smallest =
+        json::object{{"values", to_string(found.placement)},
+                     {"what", found.what},
+                     {"story", json::array(story.begin(), story.end())},
+                     {"schedule", workbench::to_text(*test.faults.scenario, test.load.nodes)},
+                     {"command", command}};
   }
   json::object cluster = options_json(options.simulation);
   json::object chosen;

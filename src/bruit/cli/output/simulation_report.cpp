@@ -18,7 +18,6 @@
 #include "bruit/core/make_strategy.h"
 #include "bruit/terminal/table.h"
 #include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/basics/match.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
@@ -114,33 +113,32 @@ json::value exceptions_json(const SimulationSummary& summary) {
   return object;
 }
 
-json::value faults_json(const workbench::TestOptions& test) {
-  if (test.scenario != nullptr) return "schedule";
-  using workbench::FaultOptions;
+json::value faults_json(const workbench::FaultOptions& options) {
+  if (options.scenario != nullptr) return "schedule";
   json::object faults;
   for (const workbench::FaultRow& row : workbench::fault_rows()) {
     if (row.random.help.empty() || row.hosts == workbench::FaultHosts::sandbox) continue;
+    // nemesis_json() has this kind.
+    if (row.random.nemesis == workbench::RandomFaults::Nemesis::same) continue;
     std::string key(row.name);
     std::ranges::replace(key, '-', '_');
-    std::visit(
-        workbench::Match{[&](double FaultOptions::*field) { faults[key] = test.faults.*field; },
-                         [&](workbench::Duration FaultOptions::*field) {
-                           faults[key + "_ms"] = workbench::milliseconds_of(test.faults.*field);
-                         },
-                         [](bool workbench::TestOptions::*) {},  // nemesis_json() has these
-                         [&](auto) { faults[key] = is_selected(row, test); }},
-        row.random.field);
+    if (std::holds_alternative<double>(row.random.usual)) {
+      faults[key] = probability_of(row.kind, options);
+    } else if (std::holds_alternative<workbench::Duration>(row.random.usual)) {
+      faults[key + "_ms"] = workbench::milliseconds_of(length_of(row.kind, options));
+    } else {
+      faults[key] = is_selected(row.kind, options);
+    }
   }
   return faults;
 }
 
 // As the flag has them: "partition,kill".
-json::value nemesis_json(const workbench::TestOptions& test) {
+json::value nemesis_json(const workbench::FaultOptions& faults) {
+  using workbench::FaultKind;
   std::string names;
-  for (const auto& [given, name] : {std::pair{test.partition, "partition"},
-                                    {test.nemesis_kill, "kill"},
-                                    {test.nemesis_pause, "pause"}}) {
-    if (given) names.append(names.empty() ? "" : ",").append(name);
+  for (const FaultKind kind : {FaultKind::partition, FaultKind::kill, FaultKind::pause}) {
+    if (is_nemesis(kind, faults)) names.append(names.empty() ? "" : ",").append(row_of(kind).name);
   }
   return names.empty() ? json::value(nullptr) : json::value(names);
 }
@@ -196,35 +194,36 @@ std::string outcomes_text(const SimulationSummary& summary) {
 }
 
 std::string latency_text(const workbench::TestOptions& test) {
-  if (test.latency_replay != nullptr) {
-    return fmt::format("{} recorded delays", test.latency_replay->all.size());
+  if (test.environment.latency_replay != nullptr) {
+    return fmt::format("{} recorded delays", test.environment.latency_replay->all.size());
   }
-  if (test.latency_matrix != nullptr) {
-    return fmt::format("latencies of {} regions", test.latency_matrix->regions.size());
+  if (test.environment.latency_matrix != nullptr) {
+    return fmt::format("latencies of {} regions", test.environment.latency_matrix->regions.size());
   }
-  std::string text = fmt::format("latency {:g} ms {}", milliseconds_of(test.latency),
-                                 workbench::to_string(test.latency_distribution));
-  if (test.regions > 1) {
-    text += fmt::format(" and {:g} ms between {} regions", milliseconds_of(test.region_latency),
-                        test.regions);
+  std::string text = fmt::format("latency {:g} ms {}", milliseconds_of(test.environment.latency),
+                                 workbench::to_string(test.environment.latency_distribution));
+  if (test.environment.regions > 1) {
+    text += fmt::format(" and {:g} ms between {} regions",
+                        milliseconds_of(test.environment.region_latency), test.environment.regions);
   }
   return text;
 }
 
 std::string faults_text(const workbench::TestOptions& test) {
-  std::string text =
-      test.capacity > 0 ? fmt::format(", capacity {} messages/s", test.capacity) : "";
-  if (test.scenario != nullptr) return text + ", faults from a schedule";
+  std::string text = test.environment.capacity > 0
+                         ? fmt::format(", capacity {} messages/s", test.environment.capacity)
+                         : "";
+  if (test.faults.scenario != nullptr) return text + ", faults from a schedule";
   std::vector<std::string> phrases;
   for (const workbench::FaultRow& row : workbench::fault_rows()) {
-    if (!is_selected_by_either_flag(row, test) || !can_occur(row, test)) continue;
-    const auto* probability = std::get_if<double workbench::FaultOptions::*>(&row.random.field);
-    const double per_cent = probability != nullptr ? 100 * (test.faults.**probability) : 0;
+    if (!test.faults.has(row.kind) || !can_occur(row, test)) continue;
+    const bool has_probability = std::holds_alternative<double>(row.random.usual);
+    const double per_cent = has_probability ? 100 * probability_of(row.kind, test.faults) : 0;
     std::string phrase = fmt::format(fmt::runtime(row.random.phrase), per_cent);
     if (std::ranges::count(phrases, phrase) == 0) phrases.push_back(std::move(phrase));
   }
-  if (test.random_options) phrases.emplace_back("random options");
-  if (test.keys) phrases.emplace_back("keys");
+  if (test.environment.random_options) phrases.emplace_back("random options");
+  if (test.load.keys) phrases.emplace_back("keys");
   for (const std::string& phrase : phrases) text += ", " + phrase;
   return text;
 }
@@ -271,7 +270,7 @@ std::string drawn_options_text(workbench::SimulationOptions options, std::uint64
   for (std::size_t node = 0; node < cluster.machines.size(); ++node) {
     const auto& [rounds, sync, avoids_hub] = cluster.machines[node];
     const std::size_t bytes_max = rounds.retention.bytes_max;
-    table.add({options.test.nodes[node], sync ? core::format_duration(*sync) : "no journal",
+    table.add({options.test.load.nodes[node], sync ? core::format_duration(*sync) : "no journal",
                time(rounds.retention.age_max),
                bytes_max == core::Retention().bytes_max ? "-" : std::to_string(bytes_max),
                time(rounds.retention.horizon),
@@ -380,34 +379,35 @@ json::object options_json(const workbench::SimulationOptions& options) {
           {"retry_first", milliseconds_of(strategy.retry.first)},
           {"retry_longest", milliseconds_of(strategy.retry.longest)},
           {"queue_limit", strategy.queue_limit},
-          {"node_count", test.nodes.size()},
-          {"rate", test.rate},
-          {"time_limit", milliseconds_of(test.time_limit)},
-          {"concurrency", test.concurrency},
-          {"latency", milliseconds_of(test.latency)},
-          {"latency_dist", workbench::to_string(test.latency_distribution)},
-          {"topology", workbench::to_string(test.topology)},
-          {"nemesis", nemesis_json(test)},
-          {"nemesis_shape", test.partition_shape
-                                ? json::value(workbench::to_string(*test.partition_shape))
+          {"node_count", test.load.nodes.size()},
+          {"rate", test.load.rate},
+          {"time_limit", milliseconds_of(test.load.time_limit)},
+          {"concurrency", test.load.concurrency},
+          {"latency", milliseconds_of(test.environment.latency)},
+          {"latency_dist", workbench::to_string(test.environment.latency_distribution)},
+          {"topology", workbench::to_string(test.load.topology)},
+          {"nemesis", nemesis_json(test.faults)},
+          {"nemesis_shape", test.faults.partition_shape
+                                ? json::value(workbench::to_string(*test.faults.partition_shape))
                                 : json::value(nullptr)},
-          {"faults", faults_json(test)},
-          {"journal_sync", milliseconds_json(test.journal_sync)},
-          {"random_options", test.random_options},
-          {"keys", test.keys},
-          {"start_spread", milliseconds_of(test.start_spread)},
-          {"regions", test.regions},
-          {"region_latency", milliseconds_of(test.region_latency)},
-          {"latency_matrix", test.latency_matrix != nullptr
-                                 ? json::value(workbench::to_text(*test.latency_matrix))
+          {"faults", faults_json(test.faults)},
+          {"journal_sync", milliseconds_json(test.environment.journal_sync)},
+          {"random_options", test.environment.random_options},
+          {"keys", test.load.keys},
+          {"start_spread", milliseconds_of(test.environment.start_spread)},
+          {"regions", test.environment.regions},
+          {"region_latency", milliseconds_of(test.environment.region_latency)},
+          {"latency_matrix", test.environment.latency_matrix != nullptr
+                                 ? json::value(workbench::to_text(*test.environment.latency_matrix))
                                  : json::value(nullptr)},
-          {"latency_replay", test.latency_replay != nullptr},
-          {"capacity", test.capacity > 0 ? json::value(test.capacity) : json::value(nullptr)},
-          {"nemesis_interval", milliseconds_of(test.nemesis_interval)},
-          {"recovery", milliseconds_of(workbench::with_recovery(options).recovery)},
-          {"availability", availability_json(test.availability)},
+          {"latency_replay", test.environment.latency_replay != nullptr},
+          {"capacity", test.environment.capacity > 0 ? json::value(test.environment.capacity)
+                                                     : json::value(nullptr)},
+          {"nemesis_interval", milliseconds_of(test.faults.interval)},
+          {"recovery", milliseconds_of(workbench::with_recovery(options).load.recovery)},
+          {"availability", availability_json(test.policy.availability)},
           {"expected", expectations_json(options.expectations)},
-          {"network", workbench::to_string(test.network)},
+          {"network", workbench::to_string(test.environment.network)},
           {"through_codec", options.host != nullptr}};
 }
 

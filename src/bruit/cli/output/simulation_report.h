@@ -26,7 +26,7 @@ std::string simulation_table(const workbench::SimulationSummary& summary, const 
 // A table of how often the runs needed each documented exception. Empty for a fixed list.
 std::string exceptions_text(const workbench::SimulationSummary& summary, const terminal::Screen& screen);
 
-// What TestOptions::random_options draws from this seed.
+// What EnvironmentOptions::random_options draws from this seed.
 std::string drawn_options_text(workbench::SimulationOptions options, std::uint64_t seed, const terminal::Screen& screen);
 
 // One line for each run, with a header; times in milliseconds, empty where there is no figure.

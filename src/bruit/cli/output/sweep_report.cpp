@@ -175,11 +175,12 @@ std::optional<double> mean_of(const SweepResult& result, std::size_t point,
 workbench::BroadcastLoad load_of(const SweepPoint& point) {
   const auto& test = point.options.test;
   // A latency that is drawn may be none.
-  const bool is_fixed = test.latency_matrix == nullptr &&
-                        test.latency_distribution == workbench::LatencyDistribution::constant;
-  return {.nodes = static_cast<std::uint32_t>(test.nodes.size()),
-          .operations_per_second = test.rate,
-          .latency = is_fixed ? test.latency : workbench::Duration::zero()};
+  const bool is_fixed =
+      test.environment.latency_matrix == nullptr &&
+      test.environment.latency_distribution == workbench::LatencyDistribution::constant;
+  return {.nodes = static_cast<std::uint32_t>(test.load.nodes.size()),
+          .operations_per_second = test.load.rate,
+          .latency = is_fixed ? test.environment.latency : workbench::Duration::zero()};
 }
 
 std::vector<SweepFit> fit_along(const SweepResult& result, std::string_view axis) {

@@ -15,7 +15,7 @@
 namespace bruit::workbench {
 
 std::unique_ptr<WorkloadRules> make_workload(const TestOptions& options, ElementTable& elements) {
-  BRUIT_CHECK(options.workload == Workload::broadcast);
+  BRUIT_CHECK(options.load.workload == Workload::broadcast);
   return std::make_unique<BroadcastRules>(elements);
 }
 

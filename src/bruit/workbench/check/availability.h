@@ -5,10 +5,10 @@
 #include <cstdint>
 #include <optional>
 
+#include "bruit/workbench/basics/workload.h"
 #include "bruit/workbench/check/validity.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/history.h"
-#include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
 

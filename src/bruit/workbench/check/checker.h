@@ -11,12 +11,12 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/workbench/basics/workload.h"
 #include "bruit/workbench/check/check_result.h"
 #include "bruit/workbench/check/coverage.h"
 #include "bruit/workbench/check/keying.h"
 #include "bruit/workbench/history/speakers.h"
 #include "bruit/workbench/history/txn_history.h"
-#include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
 

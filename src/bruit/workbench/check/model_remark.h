@@ -6,7 +6,7 @@
 
 namespace bruit::workbench {
 
-// `models` as TestOptions::consistency_models has them. Which of them no history can break, since
+// `models` as --consistency-models has them. Which of them no history can break, since
 // nothing that they forbid is looked for; empty if all forbid something.
 std::string remark_on_models(std::string_view models);
 

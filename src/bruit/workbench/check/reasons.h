@@ -9,12 +9,12 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/workbench/basics/workload.h"
 #include "bruit/workbench/check/availability.h"
 #include "bruit/workbench/check/check_result.h"
 #include "bruit/workbench/check/stats.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/history/speakers.h"
-#include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
 

@@ -26,7 +26,7 @@ struct OutcomeCounts {
 struct StatsResult {
   OutcomeCounts all;
   std::map<std::string, OutcomeCounts> by_f;
-  bool allows_failures = false;  // as in TestOptions
+  bool allows_failures = false;  // as with --allow-failures
 
   // Invalid if an :f has no ok operation at all.
   Validity validity() const;

@@ -32,12 +32,12 @@ Clients::Clients(const TestOptions& options, WorkloadRules& rules, EventQueue& q
       history_(history),
       propagation_(propagation),
       random_(options.seed, load_stream),
-      workers_(options.concurrency),
-      cluster_(cluster_of(options)),
+      workers_(options.load.concurrency),
+      cluster_(cluster_of(options.load)),
       log_(log) {
   constexpr std::size_t operations_at_first = 64;
   history.ops.reserve(operations_at_first);
-  for (std::uint32_t i = 0; i < options.concurrency; ++i) {
+  for (std::uint32_t i = 0; i < options.load.concurrency; ++i) {
     workers_[i].process = i;
     free_.push_back(i);
   }
@@ -45,17 +45,17 @@ Clients::Clients(const TestOptions& options, WorkloadRules& rules, EventQueue& q
 
 void Clients::start(Time now) {
   started_at_ = now;
-  ends_at_ = now + options_.time_limit;
+  ends_at_ = now + options_.load.time_limit;
   on_generator_due(now);
 }
 
 void Clients::on_generator_due(Time now) {
   if (load_over_) return;
-  if (options_.scenario != nullptr && options_.scenario->operations) {
-    invoke_listed(*options_.scenario->operations, now);
+  if (options_.faults.scenario != nullptr && options_.faults.scenario->operations) {
+    invoke_listed(*options_.faults.scenario->operations, now);
     return;
   }
-  if (options_.rate == 0 && now < ends_at_) {  // no operation, but the time passes
+  if (options_.load.rate == 0 && now < ends_at_) {  // no operation, but the time passes
     queue_.push(ends_at_, EventKind::generator);
     return;
   }
@@ -74,10 +74,11 @@ void Clients::invoke_next(Time now) {
   rules_.on_turn(now - started_at_);
   Turn turn = rules_.next(random_, free_);
   // Of very low rates, one that is longer than the load may be too long for a Duration.
-  const double gap_seconds = std::min(random_.unit() * 2 / options_.rate,
-                                      std::chrono::duration<double>(options_.time_limit).count());
+  const double gap_seconds =
+      std::min(random_.unit() * 2 / options_.load.rate,
+               std::chrono::duration<double>(options_.load.time_limit).count());
   const std::size_t position = turn.worker ? *turn.worker : random_.below(free_.size());
-  const auto& only = options_.only_operations;
+  const auto& only = options_.load.only_operations;
   // One that is left out is as good as one that is answered at once: so the next ones have the
   // workers, and the nodes, that they have without a gap.
   std::swap(free_[position], free_.back());
@@ -100,7 +101,7 @@ void Clients::invoke_listed(const std::vector<TimedOperation>& operations, Time 
     }
     std::uint32_t client = next.client;
     // If all clients of the node are busy, the operation waits for the last one.
-    const auto stride = static_cast<std::uint32_t>(options_.nodes.size());
+    const auto stride = static_cast<std::uint32_t>(options_.load.nodes.size());
     while (next.is_for_node && workers_[client].busy && client + stride < workers_.size()) {
       client += stride;
     }
@@ -190,8 +191,8 @@ void Clients::ask(std::uint32_t index, Time now) {
   network_.send(now, Endpoint::client(static_cast<std::uint32_t>(worker.client)),
                 Endpoint::node(cluster_.node_of_worker(index)),
                 rules_.request(worker.operation, worker.msg_id));
-  queue_.push(now + options_.request_timeout.value_or(rules_.timeout()), EventKind::request_timeout,
-              index, worker.token);
+  queue_.push(now + options_.load.request_timeout.value_or(rules_.timeout()),
+              EventKind::request_timeout, index, worker.token);
 }
 
 void Clients::on_reply(Packet&& packet, Time now) {

@@ -27,7 +27,7 @@
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/network.h"
 #include "bruit/workbench/network/packet.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/trace/event_log.h"
 #include "bruit/workbench/workloads/workload_rules.h"
 

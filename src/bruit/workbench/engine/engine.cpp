@@ -50,7 +50,7 @@ std::string_view to_string(Phase phase) {
 Engine::Engine(TestOptions options, EventLog* log)
     : options_(std::move(options)),
       log_(log),
-      propagation_(static_cast<std::uint32_t>(options_.nodes.size())),
+      propagation_(static_cast<std::uint32_t>(options_.load.nodes.size())),
       faults_(options_),
       network_(options_, faults_.conditions(), queue_, *this),
       rules_(make_workload(options_, history_.elements)),
@@ -58,9 +58,9 @@ Engine::Engine(TestOptions options, EventLog* log)
       nemesis_(options_, faults_, queue_, network_, history_, this),
       services_(options_.seed),
       start_up_(options_, *rules_, queue_, network_, clients_, *this, log),
-      ticks_(options_.nodes.size()) {
+      ticks_(options_.load.nodes.size()) {
   if (has_fault<Kill, Leave, RestoreBackup, RevertMemory, CloneDisk>(scenario())) {
-    ever_visible_.resize(options_.nodes.size());
+    ever_visible_.resize(options_.load.nodes.size());
   }
 }
 
@@ -186,7 +186,7 @@ void Engine::tick(std::uint32_t node, Time now) {
     return;
   }
   fail({fmt::format("node {} requested {} ticks at the same instant; next_tick() must advance",
-                    options_.nodes[node], ticks_at_once_most)});
+                    options_.load.nodes[node], ticks_at_once_most)});
 }
 
 void Engine::ask_every_node(StartUp::Stage stage, Time now) {
@@ -209,7 +209,8 @@ void Engine::advance(Time now) {
       break;
     case Phase::drain:
       if (!clients_.idle()) break;
-      options_.expected_recovery ? enter(Phase::recovery_check, now) : prepare_final_reads(now);
+      options_.policy.expected_recovery ? enter(Phase::recovery_check, now)
+                                        : prepare_final_reads(now);
       break;
     case Phase::warm_up:
     case Phase::recovery_check:
@@ -237,7 +238,7 @@ void Engine::enter(Phase phase, Time now) {
       ask_every_node(StartUp::Stage::topology, now);
       break;
     case Phase::warm_up:
-      load_not_before_ = std::max(load_not_before_, now + options_.warm_up);
+      load_not_before_ = std::max(load_not_before_, now + options_.load.warm_up);
       if (load_not_before_ <= now) return enter(Phase::load, now);
       queue_.push(load_not_before_, EventKind::phase, 0,
                   static_cast<std::uint64_t>(Phase::warm_up));
@@ -245,10 +246,11 @@ void Engine::enter(Phase phase, Time now) {
     case Phase::load:
       if (log_ != nullptr) log_->on_load(now);
       network_.begin_load(now);
-      queue_.push(now + options_.time_limit, EventKind::phase, 0,
+      queue_.push(now + options_.load.time_limit, EventKind::phase, 0,
                   static_cast<std::uint64_t>(Phase::load));
       // The files of `setup` are the input of a command, and not its work.
-      if (options_.application && options_.application->is_command()) carry_out(SyncDisks{}, now);
+      if (options_.environment.application && options_.environment.application->is_command())
+        carry_out(SyncDisks{}, now);
       nemesis_.start(now);
       clients_.start(now);
       break;
@@ -262,7 +264,7 @@ void Engine::enter(Phase phase, Time now) {
       break;
     case Phase::quiet:
       nemesis_.finish(now);
-      queue_.push(now + options_.recovery, EventKind::phase, 0,
+      queue_.push(now + options_.load.recovery, EventKind::phase, 0,
                   static_cast<std::uint64_t>(Phase::quiet));
       break;
     case Phase::final_reads:
@@ -287,13 +289,14 @@ void Engine::check_recovery(Time now) {
 }
 
 void Engine::prepare_final_reads(Time now) {
-  has_final_reads(options_.workload) ? enter(Phase::quiet, now) : prepare_read_back(now);
+  has_final_reads(options_.load.workload) ? enter(Phase::quiet, now) : prepare_read_back(now);
 }
 
 // A cluster that did not recover has already had its time.
 void Engine::prepare_read_back(Time now) {
-  const bool is_down = recovery_check_ && recovery_check_->serving() < options_.serving_nodes;
-  if (!options_.expected_reads || is_down) return enter(Phase::done, now);
+  const bool is_down =
+      recovery_check_ && recovery_check_->serving() < options_.policy.serving_nodes;
+  if (!options_.policy.expected_reads || is_down) return enter(Phase::done, now);
   read_back_.emplace(options_, clients_, history_, scenario(), final_reads_from_, now);
   enter(read_back_->is_over() ? Phase::done : Phase::read_back, now);
 }
@@ -336,13 +339,14 @@ void Engine::end_early(EarlyEnd reason) {
 }
 
 Progress Engine::progress(Time now) const {
-  Progress progress{.phase = phase_,
-                    .elapsed = {},
-                    .total = options_.time_limit +
-                             (has_final_reads(options_.workload) ? options_.recovery : Duration{}),
-                    .operations = clients_.invoked(),
-                    .net = network_.stats(),
-                    .partition = {}};
+  Progress progress{
+      .phase = phase_,
+      .elapsed = {},
+      .total = options_.load.time_limit +
+               (has_final_reads(options_.load.workload) ? options_.load.recovery : Duration{}),
+      .operations = clients_.invoked(),
+      .net = network_.stats(),
+      .partition = {}};
   if (phase_ >= Phase::load) progress.elapsed = now - clients_.started_at();
   if (const auto shape = faults_.partition()) progress.partition = to_string(*shape);
   return progress;
@@ -354,7 +358,7 @@ void Engine::on_deliver(Packet&& packet, Time now) {
   } else if (!packet.destination.is_client()) {
     const std::uint32_t node = packet.destination.index();
     host_->deliver(node, std::move(packet), now);
-  } else if (const auto asked = cluster_of(options_).start_up(packet.destination.index())) {
+  } else if (const auto asked = cluster_of(options_.load).start_up(packet.destination.index())) {
     start_up_.on_reply(packet, *asked, now);
   } else if (const auto guest = guests_.find(packet.destination.index()); guest != guests_.end()) {
     guest->second(packet, now);
@@ -392,8 +396,8 @@ void Engine::answer_as_service(const Packet& packet, Time now) {
                     to_string(packet.destination.service_name()), *field, excerpt(body->text)),
         now);
   }
-  auto answer =
-      services_.answer(packet.destination.service_name(), name_of(packet.source, options_), *body);
+  auto answer = services_.answer(packet.destination.service_name(),
+                                 name_of(packet.source, options_.load), *body);
   if (answer) network_.send(now, packet.destination, packet.source, *std::move(answer));
 }
 

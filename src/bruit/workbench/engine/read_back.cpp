@@ -45,8 +45,8 @@ ReadBack::ReadBack(const TestOptions& options, Clients& clients, const History& 
       clients_(clients),
       history_(history),
       began_(now),
-      wait_(*options.expected_reads),
-      nodes_(options.nodes.size()),
+      wait_(*options.policy.expected_reads),
+      nodes_(options.load.nodes.size()),
       entries_read_(final_reads_from.value_or(history.ops.size())) {
   const auto is_acknowledgement = [](const Op& op) {
     return op.type == OpType::ok && op.f != "read";
@@ -54,7 +54,7 @@ ReadBack::ReadBack(const TestOptions& options, Clients& clients, const History& 
   if (!final_reads_from) {
     choose_key(scenario);
   } else if (std::ranges::any_of(history.ops, is_acknowledgement)) {
-    needed_ = options.reading_nodes;
+    needed_ = options.policy.reading_nodes;
   }
 }
 
@@ -65,7 +65,7 @@ void ReadBack::choose_key(const Scenario& scenario) {
   }
   std::optional<std::int32_t> key;
   // The calls are in the order of their completion, so the key is final before any read counts.
-  for (const ClientCall& call : client_calls_of(history_, cluster_of(options_))) {
+  for (const ClientCall& call : client_calls_of(history_, cluster_of(options_.load))) {
     if (!call.is_ok()) continue;
     if (call.completion->time < crash) {
       const std::vector<std::int64_t> changed = keys_accessed(*call.invocation, /*by_reads=*/false);
@@ -76,8 +76,8 @@ void ReadBack::choose_key(const Scenario& scenario) {
     }
   }
   if (!key) return;
-  needed_ = options_.reading_nodes;
-  read_of_key_ = has_transactions(options_.workload)
+  needed_ = options_.policy.reading_nodes;
+  read_of_key_ = has_transactions(options_.load.workload)
                      ? Invocation{.verb = Verb::txn, .steps = {{KeyAccess::Kind::read, *key}}}
                      : Invocation{.verb = Verb::read, .arguments = {*key}};
 }
@@ -90,7 +90,7 @@ bool ReadBack::is_over() {
   for (; entries_read_ < history_.ops.size(); ++entries_read_) {
     const Op& op = history_.ops[entries_read_];
     if (op.process.is_nemesis()) continue;
-    Node& node = nodes_[cluster_of(options_).node_of(op.process)];
+    Node& node = nodes_[cluster_of(options_.load).node_of(op.process)];
     node.last_entry = op.index;
     if (op.type != OpType::invoke) node.owes_reply = node.asked_at && is_timeout(op.error);
     node.has_answered =

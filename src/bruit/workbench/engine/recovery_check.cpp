@@ -23,10 +23,10 @@ RecoveryCheck::RecoveryCheck(const TestOptions& options, Clients& clients, const
       clients_(clients),
       history_(history),
       began_(now),
-      wait_(*options.expected_recovery),
+      wait_(*options.policy.expected_recovery),
       settling_(wait_ / settling_divisor),
-      nodes_(options.nodes.size()),
-      asked_at_(options.nodes.size()),
+      nodes_(options.load.nodes.size()),
+      asked_at_(options.load.nodes.size()),
       entries_read_(history.ops.size()) {}
 
 std::size_t RecoveryCheck::serving() const {
@@ -37,7 +37,7 @@ void RecoveryCheck::read_history() {
   for (; entries_read_ < history_.ops.size(); ++entries_read_) {
     const Op& op = history_.ops[entries_read_];
     if (op.process.is_nemesis()) continue;
-    const std::uint32_t node = cluster_of(options_).node_of(op.process);
+    const std::uint32_t node = cluster_of(options_.load).node_of(op.process);
     nodes_[node].last_entry = op.index;
     if (op.type == OpType::ok && asked_at_[node] >= settling_) nodes_[node].serves = true;
   }
@@ -60,10 +60,10 @@ std::optional<Time> RecoveryCheck::step(Time now) {
                                : first_recovery_key + counted_rounds_++;
   }
   ++steps_;
-  if (are_all_settled || serving() >= options_.serving_nodes) {
+  if (are_all_settled || serving() >= options_.policy.serving_nodes) {
     if (clients_.idle()) return std::nullopt;
   } else if (!is_settled(next) &&
-             clients_.invoke_if_idle(next, change_of(options_.workload, key_), now)) {
+             clients_.invoke_if_idle(next, change_of(options_.load.workload, key_), now)) {
     asked_at_[next] = elapsed;
   }
   // The last round begins when the wait is over, and is as quick as the first.

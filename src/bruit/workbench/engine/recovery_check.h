@@ -15,7 +15,7 @@
 
 #include "bruit/workbench/engine/clients.h"
 #include "bruit/workbench/history/history.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

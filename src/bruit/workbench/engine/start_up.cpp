@@ -65,17 +65,18 @@ StartUp::StartUp(const TestOptions& options, const WorkloadRules& rules, EventQu
       clients_(clients),
       context_(context),
       log_(log),
-      answered_(options.nodes.size()) {}
+      answered_(options.load.nodes.size()) {}
 
 // The hosts of an application end the test themselves if `setup` does not pass in time.
 Duration StartUp::timeout(Stage stage) const {
   if (stage != Stage::init) return client_timeout;
-  if (options_.application) return options_.application->setup.timeout + init_timeout;
-  return options_.server.empty() ? init_timeout : server_init_timeout;
+  if (options_.environment.application)
+    return options_.environment.application->setup.timeout + init_timeout;
+  return options_.environment.server.empty() ? init_timeout : server_init_timeout;
 }
 
 void StartUp::ask_every_node(Stage stage, Time now) {
-  const Cluster cluster = cluster_of(options_);
+  const Cluster cluster = cluster_of(options_.load);
   stage_ = stage;
   answered_.assign(cluster.nodes, false);
   unanswered_ = cluster.nodes;
@@ -103,7 +104,7 @@ bool StartUp::is_init_ok(const JsonBody& body, std::uint32_t node, Time now) {
     return false;
   }
   if (const auto untidy = find_untidiness(*body.fields)) {
-    if (options_.strict) return false;
+    if (options_.policy.strict) return false;
     context_.lapse(node, Lapse::untidy_init_ok, untidy->reason + ": " + excerpt(body.text), now);
   }
   return true;
@@ -127,7 +128,7 @@ void StartUp::on_reply(const Packet& packet, const Cluster::StartUp& asked, Time
       context_.fail(
           {fmt::format("node {} replied to `{}` with {}; expected body {{\"type\": \"{}_ok\", "
                        "\"in_reply_to\": 1}}{}{}",
-                       name_of(packet.source, options_), request, excerpt(body->text), request,
+                       name_of(packet.source, options_.load), request, excerpt(body->text), request,
                        what_is_wrong(*body, stage_), host_->last_words(node)),
            node});
       return;
@@ -145,7 +146,7 @@ void StartUp::on_timeout() {
   context_.fail(
       {fmt::format("node {} did not reply to `{}` within {} s; expected a message with body "
                    "{{\"type\": \"{}_ok\", \"in_reply_to\": 1}} on its stdout{}{}",
-                   options_.nodes[node], request, whole_seconds(timeout(stage_)), request, why,
+                   options_.load.nodes[node], request, whole_seconds(timeout(stage_)), request, why,
                    host_->last_words(node)),
        node, /*is_timeout=*/true});
 }
@@ -185,7 +186,7 @@ void StartUp::on_resume(std::uint32_t node, Time now) {
 }
 
 void StartUp::excuse_servers(Time now) {
-  if (options_.server.empty()) return;
+  if (options_.environment.server.empty()) return;
   for (const auto& [client, waiting] : restarting_) {
     if (waiting.until != Time::max()) await_restart(client, waiting.node, now);
   }
@@ -213,7 +214,7 @@ void StartUp::on_restart_reply(std::uint32_t node, const JsonBody& body, std::ui
   if (!is_init_ok(body, node, now)) {
     context_.fail({fmt::format("node {} replied to `init` after its restart with {}; expected body "
                                "{{\"type\": \"init_ok\", \"in_reply_to\": 1}}{}{}",
-                               options_.nodes[node], excerpt(body.text),
+                               options_.load.nodes[node], excerpt(body.text),
                                what_is_wrong(body, Stage::init), host_->last_words(node)),
                    node});
     return;
@@ -232,7 +233,7 @@ void StartUp::on_restart_timeout(std::uint32_t node, std::uint32_t client, Time 
   const auto waiting = restarting_.find(client);
   if (waiting == restarting_.end() || now < waiting->second.until) return;
   context_.fail({fmt::format("node {} did not reply to `init` within {} s after its restart{}",
-                             options_.nodes[node], whole_seconds(timeout(Stage::init)),
+                             options_.load.nodes[node], whole_seconds(timeout(Stage::init)),
                              host_->last_words(node)),
                  node, /*is_timeout=*/true});
 }

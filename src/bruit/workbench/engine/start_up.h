@@ -13,9 +13,9 @@
 #include "bruit/workbench/basics/event_queue.h"
 #include "bruit/workbench/engine/clients.h"
 #include "bruit/workbench/history/cluster.h"
-#include "bruit/workbench/nodes/host.h"
 #include "bruit/workbench/network/network.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/nodes/host.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/trace/event_log.h"
 #include "bruit/workbench/workloads/workload_rules.h"
 

@@ -8,11 +8,12 @@ void run_virtual(Engine& engine, SimulatedHost& host, const std::function<void()
   constexpr std::uint32_t steps_between_looks = 1024;
   std::uint32_t steps = 0;
   const TestOptions& test = engine.options();
-  const std::size_t delayed = std::min(test.start_delays.size(), test.nodes.size());
+  const std::size_t delayed =
+      std::min(test.environment.start_delays.size(), test.load.nodes.size());
   for (std::uint32_t node = 0; node < delayed; ++node) {
-    host.delay_start(node, test.start_delays[node]);
+    host.delay_start(node, test.environment.start_delays[node]);
   }
-  if (test.journal_sync) host.add_journals(*test.journal_sync);
+  if (test.environment.journal_sync) host.add_journals(*test.environment.journal_sync);
   engine.start(host, Time{});
   while (!engine.finished()) {
     if (watch && ++steps % steps_between_looks == 0) watch();

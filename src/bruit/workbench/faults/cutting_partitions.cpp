@@ -19,7 +19,7 @@ bool make_partition_cut(StartPartition& partition, Random& random) {
 }
 
 void make_partitions_cut(TestOptions& test) {
-  if (test.scenario != nullptr) return;
+  if (test.faults.scenario != nullptr) return;
   Scenario scenario = generate_faults(test);
   Random random(test.seed, 0);
   bool has_changed = false;
@@ -27,7 +27,7 @@ void make_partitions_cut(TestOptions& test) {
     auto* const partition = std::get_if<StartPartition>(&timed.fault);
     if (partition != nullptr && make_partition_cut(*partition, random)) has_changed = true;
   }
-  if (has_changed) test.scenario = std::make_shared<const Scenario>(std::move(scenario));
+  if (has_changed) test.faults.scenario = std::make_shared<const Scenario>(std::move(scenario));
 }
 
 }  // namespace bruit::workbench

@@ -6,7 +6,7 @@
 
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/faults/scenario.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

@@ -4,7 +4,6 @@
 #include <iterator>
 #include <numeric>
 #include <span>
-#include <stdexcept>
 #include <utility>
 
 #include "bruit/workbench/basics/random.h"
@@ -51,39 +50,40 @@ constexpr Duration start_noise_lasts = std::chrono::seconds(2);
 class Generator {
  public:
   explicit Generator(const TestOptions& options)
-      : options_(options), count_(static_cast<std::uint32_t>(options.nodes.size())) {}
+      : options_(options), count_(static_cast<std::uint32_t>(options.load.nodes.size())) {}
 
   Scenario run() {
-    const FaultOptions& faults = options_.faults;
-    if (faults.drift) drift();
-    if (faults.loss > 0) add({}, SetLoss{faults.loss});
-    if (faults.duplication > 0) add({}, SetDuplication{faults.duplication});
-    if (faults.reorder) {
-      add({}, SetReordering{reordered_share, std::max(options_.latency, least_reordering)});
+    if (has(FaultKind::drift)) drift();
+    if (has(FaultKind::loss)) add({}, SetLoss{probability_of(FaultKind::loss, options_.faults)});
+    if (has(FaultKind::duplicate)) {
+      add({}, SetDuplication{probability_of(FaultKind::duplicate, options_.faults)});
     }
-    if (faults.jitter && !faults.start_noise) add({}, jitter);
-    if (faults.slow_host) add({}, slow_host);
-    if (faults.start_noise) {
+    if (has(FaultKind::reorder)) {
+      add({},
+          SetReordering{reordered_share, std::max(options_.environment.latency, least_reordering)});
+    }
+    if (has(FaultKind::jitter) && !has(FaultKind::start_noise)) add({}, jitter);
+    if (has(FaultKind::slow_host)) add({}, slow_host);
+    if (has(FaultKind::start_noise)) {
       add({}, start_noise);
       add(start_noise_lasts, jitter);
     }
     stalls();
-    if (options_.partition) partitions();
+    if (has(FaultKind::partition)) partitions();
     draw_from_rows(false);
-    if (crashes_nodes() || options_.nemesis_pause) kills_and_pauses();
-    if (faults.one_way && count_ > 1) one_way();
-    if (faults.latency_jump) latency_jumps();
+    if (crashes_nodes() || has_nemesis(FaultKind::pause)) kills_and_pauses();
+    if (has(FaultKind::one_way) && count_ > 1) one_way();
+    if (has(FaultKind::latency_jump)) latency_jumps();
     draw_from_rows(true);
-    if (faults.churn) churn();
-    if (faults.slow_link && count_ > 1) slow_links();
+    if (has(FaultKind::churn)) churn();
+    if (has(FaultKind::slow_link) && count_ > 1) slow_links();
     machine_faults();
-    if (options_.random_options) lifetimes();
-    if (options_.may_have_journals()) {
-      if (faults.disk) disks();
+    if (options_.environment.random_options) lifetimes();
+    if (options_.environment.may_have_journals()) {
+      if (has(FaultKind::disk)) disks();
       leave_unsynced();
     }
-    if (is_selected(row_of(FaultKind::torn_write), options_) &&
-        is_selected(row_of(FaultKind::lost_name), options_)) {
+    if (has(FaultKind::torn_write) && has(FaultKind::lost_name)) {
       Random random(options_.seed, power_loss_stream);
       combine_power_losses(scenario_, random);
     }
@@ -93,27 +93,30 @@ class Generator {
   }
 
  private:
+  bool has(FaultKind kind) const { return is_selected(kind, options_.faults); }
+  bool has_nemesis(FaultKind kind) const { return is_nemesis(kind, options_.faults); }
+
   void add(Duration at, Fault fault) {
-    if (at < options_.time_limit) scenario_.faults.push_back({at, std::move(fault)});
+    if (at < options_.load.time_limit) scenario_.faults.push_back({at, std::move(fault)});
   }
 
   // U[0, factor * interval).
   Duration draw(Random& random, double factor) const {
-    const auto interval = static_cast<double>(options_.nemesis_interval.count());
+    const auto interval = static_cast<double>(options_.faults.interval.count());
     return Duration(static_cast<Duration::rep>(random.unit() * factor * interval));
   }
 
   void partitions() {
     Random random(options_.seed, partition_stream);
     bool in_force = false;
-    for (Duration at{}; at < options_.time_limit; at += draw(random, 2)) {
+    for (Duration at{}; at < options_.load.time_limit; at += draw(random, 2)) {
       if (std::exchange(in_force, !in_force)) {
         add(at, StopPartition{});
         continue;
       }
       const PartitionShape shape =
-          options_.partition_shape
-              ? *options_.partition_shape
+          options_.faults.partition_shape
+              ? *options_.faults.partition_shape
               : all_partition_shapes[random.below(all_partition_shapes.size())];
       add(at, StartPartition{shape, draw_grudge(shape, count_, random)});
     }
@@ -135,10 +138,13 @@ class Generator {
     return nodes;
   }
 
-  bool crashes_nodes() const { return options_.nemesis_kill || options_.nemesis_power_cut; }
+  bool crashes_nodes() const {
+    return has_nemesis(FaultKind::kill) || has_nemesis(FaultKind::power_cut);
+  }
 
   bool draw_power_cut(Random& random) const {
-    return options_.nemesis_power_cut && (!options_.nemesis_kill || random.chance(0.5));
+    return has_nemesis(FaultKind::power_cut) &&
+           (!has_nemesis(FaultKind::kill) || random.chance(0.5));
   }
 
   void kills_and_pauses() {
@@ -147,8 +153,8 @@ class Generator {
     std::vector<std::uint32_t> frozen;
     bool kill_next = true;
     bool pause_next = true;
-    for (Duration at{}; at < options_.time_limit; at += draw(random, 2)) {
-      const bool both = crashes_nodes() && options_.nemesis_pause;
+    for (Duration at{}; at < options_.load.time_limit; at += draw(random, 2)) {
+      const bool both = crashes_nodes() && has_nemesis(FaultKind::pause);
       if (both ? random.chance(0.5) : crashes_nodes()) {
         if (kill_next) dead = draw_nodes(random);
         const bool cuts_power = kill_next && draw_power_cut(random);
@@ -169,7 +175,7 @@ class Generator {
   // Calls start(at) and stop(at) in turn.
   template <typename Start, typename Stop>
   void in_turn(Random& random, Start start, Stop stop) {
-    for (Duration at = draw(random, 2); at < options_.time_limit; at += draw(random, 2)) {
+    for (Duration at = draw(random, 2); at < options_.load.time_limit; at += draw(random, 2)) {
       start(at);
       at += draw(random, 1);
       stop(at);
@@ -199,9 +205,11 @@ class Generator {
 
   // A jump replaces the latencies of a matrix or a replay, so it must exceed the highest of them.
   Duration highest_listed_latency() const {
-    Duration highest = options_.latency_replay ? options_.latency_replay->longest : Duration{};
-    if (!options_.latency_matrix) return highest;
-    for (const LatencyModel& model : options_.latency_matrix->models) {
+    Duration highest = options_.environment.latency_replay
+                           ? options_.environment.latency_replay->longest
+                           : Duration{};
+    if (!options_.environment.latency_matrix) return highest;
+    for (const LatencyModel& model : options_.environment.latency_matrix->models) {
       highest = std::max(highest, model.mean);
     }
     return highest;
@@ -209,24 +217,27 @@ class Generator {
 
   void latency_jumps() {
     Random random(options_.seed, jump_stream);
-    const Duration wanted = std::max(10 * options_.latency, 2 * highest_listed_latency());
+    const Duration wanted =
+        std::max(10 * options_.environment.latency, 2 * highest_listed_latency());
     const Duration high = std::clamp(wanted, least_jump, longest_latency);
     in_turn(
         random,
         [&](Duration at) {
-          add(at, SetLatency{{}, {options_.latency_distribution, high}});
+          add(at, SetLatency{{}, {options_.environment.latency_distribution, high}});
         },
         [&](Duration at) {
-          add(at, SetLatency{{}, {options_.latency_distribution, options_.latency}});
+          add(at,
+              SetLatency{
+                  {}, {options_.environment.latency_distribution, options_.environment.latency}});
         });
   }
 
   // Generates the selected kinds whose rows say how: those that recur, or else the others.
   void draw_from_rows(bool recurs) {
     for (const FaultRow& row : fault_rows()) {
-      const bool lacks_journals =
-          row.hosts == FaultHosts::members_with_journals && !options_.may_have_journals();
-      if (row.random.stream != 0 && row.random.recurs == recurs && is_selected(row, options_) &&
+      const bool lacks_journals = row.hosts == FaultHosts::members_with_journals &&
+                                  !options_.environment.may_have_journals();
+      if (row.random.stream != 0 && row.random.recurs == recurs && has(row.kind) &&
           !lacks_journals && (count_ > 1 || !row.needs_peers)) {
         draw_from(row);
       }
@@ -235,7 +246,8 @@ class Generator {
 
   void draw_from(const FaultRow& row) {
     Random random(options_.seed, row.random.stream);
-    const FaultDraw draw{random, count_, [&] { return draw_node(random); }, options_.capacity};
+    const FaultDraw draw{random, count_, [&] { return draw_node(random); },
+                         options_.environment.capacity};
     if (!row.random.recurs) return add({}, row.draw(draw).start);
     DrawnFault drawn;
     in_turn(
@@ -252,7 +264,7 @@ class Generator {
 
   // Both happen within the load, because the end of the load cuts no power.
   void end_with_power_cut(Duration at, const Fault& end, Random& random) {
-    const Duration last = options_.time_limit - Duration(1);
+    const Duration last = options_.load.time_limit - Duration(1);
     const std::uint32_t node = node_of(end).value();
     add(std::min(at, last), end);
     at = std::min(at + draw(random, 1), last);
@@ -263,7 +275,7 @@ class Generator {
   void churn() {
     constexpr std::uint64_t changes_per_total_replacement = 16;
     Random random(options_.seed, churn_stream);
-    for (Duration at = draw(random, 0.5); at < options_.time_limit; at += draw(random, 0.5)) {
+    for (Duration at = draw(random, 0.5); at < options_.load.time_limit; at += draw(random, 0.5)) {
       if (random.below(changes_per_total_replacement) > 0) {
         change_member(random, at);
         continue;
@@ -317,10 +329,9 @@ class Generator {
   }
 
   void machine_faults() {
-    const FaultOptions& faults = options_.faults;
-    if (faults.clock_offset) clock_offsets();
-    if (faults.clock_step) clock_steps();
-    if (faults.clone && options_.may_have_journals() && count_ > 1) clones();
+    if (has(FaultKind::clock_offset)) clock_offsets();
+    if (has(FaultKind::clock_step)) clock_steps();
+    if (has(FaultKind::clone) && options_.environment.may_have_journals() && count_ > 1) clones();
   }
 
   void clock_offsets() {
@@ -335,7 +346,7 @@ class Generator {
   void clock_steps() {
     constexpr std::uint64_t doublings_max = 30;
     Random random(options_.seed, clock_step_stream);
-    for (Duration at = draw(random, 2); at < options_.time_limit; at += draw(random, 2)) {
+    for (Duration at = draw(random, 2); at < options_.load.time_limit; at += draw(random, 2)) {
       const std::uint32_t node = draw_node(random);
       const std::chrono::seconds length(std::int64_t{1} << random.below(doublings_max + 1));
       const Duration by = random.chance(0.5) ? length : -length;
@@ -346,7 +357,7 @@ class Generator {
 
   void clones() {
     Random random(options_.seed, clone_stream);
-    for (Duration at = draw(random, 2); at < options_.time_limit; at += draw(random, 2)) {
+    for (Duration at = draw(random, 2); at < options_.load.time_limit; at += draw(random, 2)) {
       const std::uint32_t node = draw_node(random);
       const auto other = static_cast<std::uint32_t>((node + 1 + random.below(count_ - 1)) % count_);
       add(at, CloneDisk{.node = node, .original = other});
@@ -357,10 +368,10 @@ class Generator {
     Random random(options_.seed, lifetime_stream);
     if (random.chance(0.5)) return;
     const auto tenths = static_cast<std::int64_t>(1 + random.below(10));
-    const auto range = static_cast<std::uint64_t>((options_.time_limit / 5 * tenths).count());
+    const auto range = static_cast<std::uint64_t>((options_.load.time_limit / 5 * tenths).count());
     const auto lifetime = [&] { return Duration(1 + random.below(range + 1)); };
     for (std::uint32_t node = 0; node < count_; ++node) {
-      for (Duration at = lifetime(); at < options_.time_limit; at += lifetime()) {
+      for (Duration at = lifetime(); at < options_.load.time_limit; at += lifetime()) {
         add(at, random.chance(0.25) ? Fault(Kill{node}) : Fault(Leave{node}));
         add(at, Join{node});
       }
@@ -402,7 +413,7 @@ class Generator {
   // A schedule limits the length of a stall, so a longer one consists of several that overlap.
   void stall_links(Duration at, Duration length) {
     constexpr Duration step = longest_latency / 2;
-    for (; length > longest_latency && at < options_.time_limit; at += step, length -= step) {
+    for (; length > longest_latency && at < options_.load.time_limit; at += step, length -= step) {
       add(at, StallLinks{{}, longest_latency});
     }
     add(at, StallLinks{{}, length});
@@ -410,13 +421,12 @@ class Generator {
 
   // After a third of the load, when rounds have long been at their full length.
   void stalls() {
-    const FaultOptions& faults = options_.faults;
-    const Duration at = options_.time_limit / 20 * 7;
-    if (faults.stall > Duration::zero()) stall_links(at, faults.stall);
-    if (faults.stall_node == Duration::zero()) return;
+    const Duration at = options_.load.time_limit / 20 * 7;
+    if (has(FaultKind::stall)) stall_links(at, length_of(FaultKind::stall, options_.faults));
+    if (!has(FaultKind::stall_node)) return;
     const auto node = static_cast<std::uint32_t>(Random(options_.seed, stall_stream).below(count_));
     add(at, Pause{node});
-    add(at + faults.stall_node, Resume{node});
+    add(at + length_of(FaultKind::stall_node, options_.faults), Resume{node});
   }
 
   void drift() {
@@ -432,28 +442,19 @@ class Generator {
   Scenario scenario_;
 };
 
-FaultOptions faults_in_set(std::string_view name) {
-  TestOptions options;
-  for (const FaultKind kind : kinds_in_set(name)) select_fault(kind, options);
-  return std::move(options.faults);
+FaultSettings faults_in_set(std::string_view name) {
+  FaultOptions faults;
+  for (const FaultKind kind : kinds_in_set(name)) select_fault(kind, faults);
+  clear_nemesis(faults);
+  return std::move(faults.kinds);
 }
 
 }  // namespace
 
-FaultOptions chaos() { return faults_in_set("chaos"); }
+FaultSettings chaos() { return faults_in_set("chaos"); }
 
-FaultOptions all_faults() { return faults_in_set("all"); }
+FaultSettings all_faults() { return faults_in_set("all"); }
 
-Scenario generate_faults(const TestOptions& options) {
-  for (const std::string& name : options.faults.more) {
-    const auto is_named = [&](const FaultRow& row) {
-      return row.name == name && !row.random.help.empty() && row.random.field.index() == 0;
-    };
-    if (std::ranges::none_of(fault_rows(), is_named)) {
-      throw std::invalid_argument("FaultOptions::more: \"" + name + "\" is not a valid fault");
-    }
-  }
-  return Generator(options).run();
-}
+Scenario generate_faults(const TestOptions& options) { return Generator(options).run(); }
 
 }  // namespace bruit::workbench

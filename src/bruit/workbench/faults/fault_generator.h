@@ -70,12 +70,11 @@ inline constexpr double usual_preemption = 0.05;
 // What `stall` and `stall-node` mean without a duration.
 inline constexpr Duration usual_stall = std::chrono::seconds(1);
 // Every fault of a fixed list of members; partitions are asked for beside it.
-FaultOptions chaos();
+FaultSettings chaos();
 // The same, and every fault of an open cluster, slow links and congestion.
-FaultOptions all_faults();
+FaultSettings all_faults();
 
-// A function of the options, their seed included. No faults if none is asked for. Throws
-// std::invalid_argument for an unknown name in FaultOptions::more.
+// A function of the options, their seed included. No faults if none is asked for.
 Scenario generate_faults(const TestOptions& options);
 
 }  // namespace bruit::workbench

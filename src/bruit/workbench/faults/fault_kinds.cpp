@@ -4,7 +4,6 @@
 #include <array>
 #include <cstddef>
 
-#include "bruit/workbench/basics/match.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/disk_faults.h"
@@ -13,11 +12,12 @@
 namespace bruit::workbench {
 namespace {
 
-using Kind = FaultKind;
 using Hosts = FaultHosts;
 using Group = FaultGroup;
 using Shape = FaultShape;
 using Default = HuntedFaults::Default;
+using Jepsen = RandomFaults::Nemesis;
+using Distribution = FaultSetting::Distribution;
 
 template <typename Start, typename End>
 DrawnFault draw_on_node(const FaultDraw& draw) {
@@ -37,7 +37,7 @@ DrawnFault draw_congestion(const FaultDraw& draw) {
   return {SetCapacity{static_cast<std::uint32_t>(std::min(rate, usual))}, SetCapacity{}};
 }
 
-template <Kind Form>
+template <FaultKind Form>
 DrawnFault draw_damaging_cut(const FaultDraw& draw) {
   const std::uint32_t node = draw.node();
   return {draw_power_cut(Form, node, draw.random), Restart{node}};
@@ -45,62 +45,59 @@ DrawnFault draw_damaging_cut(const FaultDraw& draw) {
 
 // A slow disk adds 1 ms to 2 s to each sync. Half of the full disks have 1 to 32 free blocks, so
 // that a write to a new file can be cut short.
-template <Kind State>
+template <FaultKind State>
 DrawnFault draw_disk_state(const FaultDraw& draw) {
   constexpr std::uint64_t doublings_max = 11;
   SetDisk disk{draw.node(),
-               {.full = State == Kind::disk_full, .failing = State == Kind::disk_error}};
-  if (State == Kind::disk_slow) {
+               {.full = State == FaultKind::disk_full, .failing = State == FaultKind::disk_error}};
+  if (State == FaultKind::disk_slow) {
     disk.state.slower_by = std::chrono::milliseconds(1U << draw.random.below(doublings_max + 1));
   }
-  if (State == Kind::disk_full && draw.random.chance(0.5)) {
+  if (State == FaultKind::disk_full && draw.random.chance(0.5)) {
     constexpr std::uint64_t block_doublings_max = 5;
     disk.state.free_blocks = 1U << draw.random.below(block_doublings_max + 1);
   }
-  return {disk, SetDisk{disk.node, {}}, /*needs_power_cut=*/State != Kind::disk_slow};
+  return {disk, SetDisk{disk.node, {}}, /*needs_power_cut=*/State != FaultKind::disk_slow};
 }
 
 // In the order of FaultKind. The number of a stream must never change, because seeds would then
 // give other faults. fault_generator.cpp uses further ones, all below 71.
 constexpr std::array<FaultRow, fault_kind_count> fault_table{{
-    {.kind = Kind::loss,
+    {.kind = FaultKind::loss,
      .name = "loss",
      .synonym = "lose",
      .needs_peers = true,
      .random = {.help = "lose messages",
                 .phrase = "{:g} % of messages lost",
-                .field = &FaultOptions::loss,
-                .probability = usual_loss,
+                .usual = usual_loss,
                 .set = FaultSet::chaos},
      .hunted = {.key = "loss", .by_default = Default::on, .effect = MessageEffect::lost}},
-    {.kind = Kind::duplicate,
+    {.kind = FaultKind::duplicate,
      .name = "duplicate",
      .synonym = "double",
      .needs_peers = true,
      .random = {.help = "duplicate messages",
                 .phrase = "{:g} % duplicated",
-                .field = &FaultOptions::duplication,
-                .probability = usual_duplication,
+                .usual = usual_duplication,
                 .set = FaultSet::chaos},
      .hunted = {.key = "double", .by_default = Default::on, .effect = MessageEffect::duplicated}},
-    {.kind = Kind::hold,
+    {.kind = FaultKind::hold,
      .name = "hold",
      .needs_peers = true,
-     .random = {.as = Kind::reorder},
+     .random = {.as = FaultKind::reorder},
      .hunted = {.key = "hold",
                 .by_default = Default::on,
                 .effect = MessageEffect::held,
                 .occurs_in_phases = true,
                 .shape = Shape::link}},
-    {.kind = Kind::partition,
+    {.kind = FaultKind::partition,
      .name = "partition",
      .synonym = "cut",
      .group = Group::partition,
      .needs_peers = true,
      .random = {.help = "divide the cluster",
                 .phrase = "partitions",
-                .field = &TestOptions::partition,
-                .nemesis = &TestOptions::partition,
+                .nemesis = Jepsen::same,
                 .set = FaultSet::chaos,
                 .recurs = true},
      .hunted = {.key = "cut",
@@ -109,14 +106,13 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
                 .effect = MessageEffect::cut,
                 .occurs_in_phases = true,
                 .shape = Shape::link}},
-    {.kind = Kind::pause,
+    {.kind = FaultKind::pause,
      .name = "pause",
      .synonym = "freeze",
      .group = Group::node,
      .random = {.help = "pause a node",
                 .phrase = "pauses",
-                .field = &FaultOptions::pause,
-                .nemesis = &TestOptions::nemesis_pause,
+                .nemesis = Jepsen::separate,
                 .set = FaultSet::chaos,
                 .recurs = true,
                 .stream = 12},
@@ -126,68 +122,58 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
                 .shape = Shape::pause},
      .draw = draw_on_node<Pause, Resume>},
     // Most programs keep nothing on a disk, and would fail by any kill.
-    {.kind = Kind::kill,
+    {.kind = FaultKind::kill,
      .name = "kill",
      .synonym = "crash",
      .group = Group::node,
      .random = {.help = "crash and restart a node",
                 .phrase = "kills",
-                .field = &FaultOptions::kill,
-                .nemesis = &TestOptions::nemesis_kill,
+                .nemesis = Jepsen::separate,
                 .set = FaultSet::chaos,
                 .recurs = true,
                 .stream = 13},
      .hunted =
          {.key = "kill", .occurs_in_phases = true, .shape = Shape::crash, .keeps_writes = true},
      .draw = draw_on_node<Kill, Restart>},
-    {.kind = Kind::slow_host,
+    {.kind = FaultKind::slow_host,
      .name = "slow-host",
      .synonym = "slow",
-     .random = {.help = "add 2-5 ms", .phrase = "a slow host", .field = &FaultOptions::slow_host},
+     .random = {.help = "add 2-5 ms", .phrase = "a slow host"},
      .hunted = {.key = "slow",
                 .name = "slow",
                 .by_default = Default::on,
                 .effect = MessageEffect::delayed},
      .draw = [](const FaultDraw&) { return DrawnFault{slow_host}; }},
-    {.kind = Kind::reorder,
+    {.kind = FaultKind::reorder,
      .name = "reorder",
      .synonym = "order",
-     .random = {.help = "delay one message in ten",
-                .phrase = "reordering",
-                .field = &FaultOptions::reorder,
-                .set = FaultSet::chaos},
+     .random = {.help = "delay one message in ten", .phrase = "reordering", .set = FaultSet::chaos},
      .hunted = {.key = "order", .by_default = Default::on, .effect = MessageEffect::delayed}},
     // Many correct programs trust their clocks.
-    {.kind = Kind::clock_offset,
+    {.kind = FaultKind::clock_offset,
      .name = "clock-offset",
      .hosts = Hosts::wall_clocks,
      .group = Group::node,
      .schedule_version = 3,
-     .random = {.help = "start with wrong wall clocks",
-                .phrase = "clock offsets",
-                .field = &FaultOptions::clock_offset},
+     .random = {.help = "start with wrong wall clocks", .phrase = "clock offsets"},
      .hunted = {.key = "clock-offset"}},
-    {.kind = Kind::drift,
+    {.kind = FaultKind::drift,
      .name = "drift",
      .hosts = Hosts::clocks,
      .group = Group::node,
-     .random = {.help = "skew clock rates",
-                .phrase = "clock drift",
-                .field = &FaultOptions::drift,
-                .set = FaultSet::chaos},
+     .random = {.help = "skew clock rates", .phrase = "clock drift", .set = FaultSet::chaos},
      .hunted = {.key = "drift", .occurs_in_phases = true}},
-    {.kind = Kind::clock_step,
+    {.kind = FaultKind::clock_step,
      .name = "clock-step",
      .hosts = Hosts::wall_clocks,
      .group = Group::node,
      .schedule_version = 3,
      .random = {.help = "move a wall clock",
                 .phrase = "clock steps",
-                .field = &FaultOptions::clock_step,
                 .set = FaultSet::all,
                 .recurs = true},
      .hunted = {.key = "clock-step", .occurs_in_phases = true, .shape = Shape::clock_step}},
-    {.kind = Kind::power_cut,
+    {.kind = FaultKind::power_cut,
      .name = "power-cut",
      .synonym = "powercut",
      .hosts = Hosts::sandbox,
@@ -195,28 +181,24 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .schedule_version = 4,
      .random = {.help = "also lose unsynced writes",
                 .phrase = "power cuts",
-                .field = &TestOptions::nemesis_power_cut,
-                .nemesis = &TestOptions::nemesis_power_cut,
+                .nemesis = Jepsen::same,
                 .recurs = true},
      .hunted = {.key = "power-cut",
                 .by_default = Default::with_server,
                 .occurs_in_phases = true,
                 .shape = Shape::crash}},
-    {.kind = Kind::preempt,
+    {.kind = FaultKind::preempt,
      .name = "preempt",
      .synonym = "preemption",
      .hosts = Hosts::sandbox,
      .group = Group::node,
      .schedule_version = 4,
-     .random = {.help = "delay threads",
-                .phrase = "preemption",
-                .field = &TestOptions::nemesis_preempt,
-                .nemesis = &TestOptions::nemesis_preempt,
-                .stream = 71},
+     .random =
+         {.help = "delay threads", .phrase = "preemption", .nemesis = Jepsen::same, .stream = 71},
      .hunted = {.key = "preempt", .by_default = Default::with_server},
      .draw = [](const FaultDraw&) { return DrawnFault{SetPreemption{usual_preemption}}; }},
     // The next five fail many programs that survive a plain power cut, so no set has them.
-    {.kind = Kind::torn_write,
+    {.kind = FaultKind::torn_write,
      .name = "torn-write",
      .hosts = Hosts::sandbox,
      .group = Group::node,
@@ -226,8 +208,8 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
                 .recurs = true,
                 .stream = 72},
      .hunted = {.key = "torn-write", .occurs_in_phases = true, .shape = Shape::crash},
-     .draw = draw_damaging_cut<Kind::torn_write>},
-    {.kind = Kind::lost_name,
+     .draw = draw_damaging_cut<FaultKind::torn_write>},
+    {.kind = FaultKind::lost_name,
      .name = "lost-name",
      .hosts = Hosts::sandbox,
      .group = Group::node,
@@ -235,8 +217,8 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .random =
          {.help = "lose unsynced renames", .phrase = "lost names", .recurs = true, .stream = 73},
      .hunted = {.key = "lost-name", .occurs_in_phases = true, .shape = Shape::crash},
-     .draw = draw_damaging_cut<Kind::lost_name>},
-    {.kind = Kind::disk_full,
+     .draw = draw_damaging_cut<FaultKind::lost_name>},
+    {.kind = FaultKind::disk_full,
      .name = "disk-full",
      .hosts = Hosts::sandbox,
      .group = Group::node,
@@ -244,24 +226,24 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .random =
          {.help = "fill a program's disk", .phrase = "full disks", .recurs = true, .stream = 74},
      .hunted = {.key = "disk-full", .occurs_in_phases = true, .shape = Shape::disk},
-     .draw = draw_disk_state<Kind::disk_full>},
-    {.kind = Kind::disk_error,
+     .draw = draw_disk_state<FaultKind::disk_full>},
+    {.kind = FaultKind::disk_error,
      .name = "disk-error",
      .hosts = Hosts::sandbox,
      .group = Group::node,
      .schedule_version = 6,
      .random = {.help = "fail syncs", .phrase = "failing disks", .recurs = true, .stream = 75},
      .hunted = {.key = "disk-error", .occurs_in_phases = true, .shape = Shape::disk},
-     .draw = draw_disk_state<Kind::disk_error>},
+     .draw = draw_disk_state<FaultKind::disk_error>},
     // Its lines are as old as those of `disk`.
-    {.kind = Kind::disk_slow,
+    {.kind = FaultKind::disk_slow,
      .name = "disk-slow",
      .hosts = Hosts::sandbox,
      .group = Group::node,
      .random = {.help = "delay syncs", .phrase = "slow disks", .recurs = true, .stream = 76},
      .hunted = {.key = "disk-slow", .occurs_in_phases = true, .shape = Shape::disk},
-     .draw = draw_disk_state<Kind::disk_slow>},
-    {.kind = Kind::stop,
+     .draw = draw_disk_state<FaultKind::disk_slow>},
+    {.kind = FaultKind::stop,
      .name = "stop",
      .hosts = Hosts::sandbox,
      .group = Group::node,
@@ -269,78 +251,71 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .hunted =
          {.key = "stop", .occurs_in_phases = true, .shape = Shape::stop, .keeps_writes = true},
      .draw = draw_stop},
-    {.kind = Kind::late,
+    {.kind = FaultKind::late,
      .name = "late",
      .hosts = Hosts::sockets,
      .needs_peers = true,
      .schedule_version = 8,
      .hunted = {.key = "late", .effect = MessageEffect::delayed, .shape = Shape::segment}},
-    {.kind = Kind::fragment,
+    {.kind = FaultKind::fragment,
      .name = "fragment",
      .hosts = Hosts::sockets,
      .needs_peers = true,
      .schedule_version = 8,
      .hunted = {.key = "fragment", .effect = MessageEffect::delayed},
      .draw = [](const FaultDraw&) { return DrawnFault{FragmentSegments{}}; }},
-    {.kind = Kind::race,
+    {.kind = FaultKind::race,
      .name = "race",
      .hosts = Hosts::applications,
      .needs_peers = true,
      .schedule_version = 8,
      .hunted = {.key = "race", .effect = MessageEffect::duplicated, .shape = Shape::request}},
-    {.kind = Kind::idle,
+    {.kind = FaultKind::idle,
      .name = "idle",
      .hosts = Hosts::applications,
      .schedule_version = 8,
      .hunted = {.key = "idle", .shape = Shape::rest}},
-    {.kind = Kind::one_way,
+    {.kind = FaultKind::one_way,
      .name = "oneway",
      .synonym = "one-way",
      .group = Group::partition,
      .needs_peers = true,
      .random = {.help = "cut one direction",
                 .phrase = "one-way link failures",
-                .field = &FaultOptions::one_way,
                 .set = FaultSet::chaos,
                 .recurs = true},
-     .hunted = {.as = Kind::partition}},
-    {.kind = Kind::latency_jump,
+     .hunted = {.as = FaultKind::partition}},
+    {.kind = FaultKind::latency_jump,
      .name = "latency-jump",
      .random = {.help = "raise the latency tenfold",
                 .phrase = "latency jumps",
-                .field = &FaultOptions::latency_jump,
                 .set = FaultSet::chaos,
                 .recurs = true},
-     .hunted = {.as = Kind::reorder}},
-    {.kind = Kind::disk,
+     .hunted = {.as = FaultKind::reorder}},
+    {.kind = FaultKind::disk,
      .name = "disk",
      .hosts = Hosts::journals,
      .group = Group::node,
      .random = {.help = "fill or slow a journal's disk",
                 .phrase = "disk faults",
-                .field = &FaultOptions::disk,
                 .set = FaultSet::chaos,
                 .recurs = true}},
-    {.kind = Kind::churn,
+    {.kind = FaultKind::churn,
      .name = "churn",
      .hosts = Hosts::members,
      .group = Group::node,
      .schedule_version = 2,
-     .random = {.help = "change the members",
-                .phrase = "churn",
-                .field = &FaultOptions::churn,
-                .set = FaultSet::all,
-                .recurs = true}},
-    {.kind = Kind::slow_link,
+     .random =
+         {.help = "change the members", .phrase = "churn", .set = FaultSet::all, .recurs = true}},
+    {.kind = FaultKind::slow_link,
      .name = "slow-link",
      .needs_peers = true,
      .schedule_version = 3,
      .random = {.help = "throttle one node",
                 .phrase = "slow links",
-                .field = &FaultOptions::slow_link,
                 .set = FaultSet::all,
                 .recurs = true}},
-    {.kind = Kind::congestion,
+    {.kind = FaultKind::congestion,
      .name = "congestion",
      .synonym = "capacity",
      .hosts = Hosts::without_sockets,
@@ -352,31 +327,29 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
                 .recurs = true,
                 .stream = 70},
      .draw = draw_congestion},
-    {.kind = Kind::suspend,
+    {.kind = FaultKind::suspend,
      .name = "suspend",
      .hosts = Hosts::members,
      .group = Group::node,
      .schedule_version = 3,
      .random = {.help = "stop a machine",
                 .phrase = "suspends",
-                .field = &FaultOptions::suspend,
                 .set = FaultSet::all,
                 .recurs = true,
                 .stream = 43},
      .draw = draw_on_node<Suspend, Resume>},
-    {.kind = Kind::restore,
+    {.kind = FaultKind::restore,
      .name = "restore",
      .hosts = Hosts::members_with_journals,
      .group = Group::node,
      .schedule_version = 3,
      .random = {.help = "start from an old disk",
                 .phrase = "restored backups",
-                .field = &FaultOptions::restore,
                 .set = FaultSet::all,
                 .recurs = true,
                 .stream = 44},
      .draw = draw_on_node<TakeSnapshot, RestoreBackup>},
-    {.kind = Kind::clone,
+    {.kind = FaultKind::clone,
      .name = "clone",
      .hosts = Hosts::members_with_journals,
      .group = Group::node,
@@ -384,81 +357,75 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .schedule_version = 3,
      .random = {.help = "start from a copied disk",
                 .phrase = "cloned disks",
-                .field = &FaultOptions::clone,
                 .set = FaultSet::all,
                 .recurs = true}},
-    {.kind = Kind::revert,
+    {.kind = FaultKind::revert,
      .name = "revert",
      .hosts = Hosts::members,
      .group = Group::node,
      .schedule_version = 3,
      .random = {.help = "return to a snapshot",
                 .phrase = "memory reverts",
-                .field = &FaultOptions::revert,
                 .set = FaultSet::all,
                 .recurs = true,
                 .stream = 45},
      .draw = draw_on_node<TakeSnapshot, RevertMemory>},
-    {.kind = Kind::jitter,
+    {.kind = FaultKind::jitter,
      .name = "jitter",
-     .random = {.help = "add 0-2 ms", .phrase = "noise", .field = &FaultOptions::jitter},
-     .hunted = {.as = Kind::slow_host}},
-    {.kind = Kind::start_noise,
+     .random = {.help = "add 0-2 ms", .phrase = "noise"},
+     .hunted = {.as = FaultKind::slow_host}},
+    {.kind = FaultKind::start_noise,
      .name = "start-noise",
-     .random = {.help = "delay early messages",
-                .phrase = "noise",
-                .field = &FaultOptions::start_noise},
-     .hunted = {.as = Kind::reorder}},
-    {.kind = Kind::stall,
+     .random = {.help = "delay early messages", .phrase = "noise"},
+     .hunted = {.as = FaultKind::reorder}},
+    {.kind = FaultKind::stall,
      .name = "stall",
      .group = Group::partition,
-     .random = {.help = "stop all links once", .phrase = "a stall", .field = &FaultOptions::stall},
-     .hunted = {.as = Kind::hold}},
-    {.kind = Kind::stall_node,
+     .random = {.help = "stop all links once", .phrase = "a stall", .usual = usual_stall},
+     .hunted = {.as = FaultKind::hold}},
+    {.kind = FaultKind::stall_node,
      .name = "stall-node",
      .group = Group::node,
-     .random = {.help = "pause a node once",
-                .phrase = "a node that stalls",
-                .field = &FaultOptions::stall_node},
-     .hunted = {.as = Kind::pause}},
+     .random = {.help = "pause a node once", .phrase = "a node that stalls", .usual = usual_stall},
+     .hunted = {.as = FaultKind::pause}},
     // Only `explore` generates the next five by themselves.
-    {.kind = Kind::death,
+    {.kind = FaultKind::death,
      .name = "death",
      .group = Group::node,
-     .random = {.as = Kind::kill},
-     .hunted = {.as = Kind::kill}},
-    {.kind = Kind::join,
+     .random = {.as = FaultKind::kill},
+     .hunted = {.as = FaultKind::kill}},
+    {.kind = FaultKind::join,
      .name = "join",
      .hosts = Hosts::members,
      .group = Group::node,
      .schedule_version = 2,
-     .random = {.as = Kind::churn}},
-    {.kind = Kind::leave,
+     .random = {.as = FaultKind::churn}},
+    {.kind = FaultKind::leave,
      .name = "leave",
      .hosts = Hosts::members,
      .group = Group::node,
      .schedule_version = 2,
-     .random = {.as = Kind::churn}},
-    {.kind = Kind::remove,
+     .random = {.as = FaultKind::churn}},
+    {.kind = FaultKind::remove,
      .name = "remove",
      .hosts = Hosts::members,
      .group = Group::node,
      .schedule_version = 2,
-     .random = {.as = Kind::churn}},
-    {.kind = Kind::move,
+     .random = {.as = FaultKind::churn}},
+    {.kind = FaultKind::move,
      .name = "move",
      .hosts = Hosts::members,
      .group = Group::node,
      .schedule_version = 2,
-     .random = {.as = Kind::churn}},
+     .random = {.as = FaultKind::churn}},
     // Only schedules have the last three by themselves.
-    {.kind = Kind::wipe, .name = "wipe", .hosts = Hosts::directories, .group = Group::node},
-    {.kind = Kind::snapshot,
+    {.kind = FaultKind::wipe, .name = "wipe", .hosts = Hosts::directories, .group = Group::node},
+    {.kind = FaultKind::snapshot,
      .name = "snapshot",
      .hosts = Hosts::members,
      .group = Group::node,
      .schedule_version = 3},
-    {.kind = Kind::sync,
+    {.kind = FaultKind::sync,
      .name = "sync",
      .hosts = Hosts::sandbox,
      .group = Group::node,
@@ -467,7 +434,7 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
 
 consteval bool has_row_for_each_kind() {
   for (std::size_t index = 0; index < fault_table.size(); ++index) {
-    if (fault_table[index].kind != static_cast<Kind>(index) || fault_table[index].name.empty())
+    if (fault_table[index].kind != static_cast<FaultKind>(index) || fault_table[index].name.empty())
       return false;
   }
   return true;
@@ -476,79 +443,83 @@ static_assert(has_row_for_each_kind(), "each FaultKind needs a row, in the order
 
 using Role = FaultStep::Role;
 
-FaultStep setting(Kind kind, bool is_on) { return {kind, is_on ? Role::setting : Role::end}; }
+FaultStep setting(FaultKind kind, bool is_on) { return {kind, is_on ? Role::setting : Role::end}; }
 
 struct StepOf {
-  FaultStep operator()(const StartPartition&) const { return {Kind::partition, Role::start}; }
-  FaultStep operator()(const StopPartition&) const { return {Kind::partition, Role::end}; }
-  FaultStep operator()(const CutLinks&) const { return {Kind::partition, Role::start}; }
-  FaultStep operator()(const MendLinks&) const { return {Kind::partition, Role::end}; }
-  FaultStep operator()(const SetLatency&) const { return {Kind::latency_jump, Role::start}; }
+  FaultStep operator()(const StartPartition&) const { return {FaultKind::partition, Role::start}; }
+  FaultStep operator()(const StopPartition&) const { return {FaultKind::partition, Role::end}; }
+  FaultStep operator()(const CutLinks&) const { return {FaultKind::partition, Role::start}; }
+  FaultStep operator()(const MendLinks&) const { return {FaultKind::partition, Role::end}; }
+  FaultStep operator()(const SetLatency&) const { return {FaultKind::latency_jump, Role::start}; }
   FaultStep operator()(const SetLoss& loss) const {
-    return setting(Kind::loss, loss.probability > 0);
+    return setting(FaultKind::loss, loss.probability > 0);
   }
   FaultStep operator()(const SetDuplication& twice) const {
-    return setting(Kind::duplicate, twice.probability > 0);
+    return setting(FaultKind::duplicate, twice.probability > 0);
   }
   FaultStep operator()(const SetReordering& late) const {
-    return setting(late.probability < 1 ? Kind::reorder : Kind::slow_host, late.probability > 0);
+    return setting(late.probability < 1 ? FaultKind::reorder : FaultKind::slow_host,
+                   late.probability > 0);
   }
   FaultStep operator()(const Kill& kill) const {
-    if (kill.is_stop) return {Kind::stop, Role::start};
-    if (kill.loss.tear) return {Kind::torn_write, Role::start};
-    if (kill.loss.undo > 0) return {Kind::lost_name, Role::start};
-    return {kill.cuts_power ? Kind::power_cut : Kind::kill, Role::start};
+    if (kill.is_stop) return {FaultKind::stop, Role::start};
+    if (kill.loss.tear) return {FaultKind::torn_write, Role::start};
+    if (kill.loss.undo > 0) return {FaultKind::lost_name, Role::start};
+    return {kill.cuts_power ? FaultKind::power_cut : FaultKind::kill, Role::start};
   }
-  FaultStep operator()(const Restart&) const { return {Kind::kill, Role::end}; }
-  FaultStep operator()(const Pause&) const { return {Kind::pause, Role::start}; }
-  FaultStep operator()(const Resume&) const { return {Kind::pause, Role::end}; }
+  FaultStep operator()(const Restart&) const { return {FaultKind::kill, Role::end}; }
+  FaultStep operator()(const Pause&) const { return {FaultKind::pause, Role::start}; }
+  FaultStep operator()(const Resume&) const { return {FaultKind::pause, Role::end}; }
   FaultStep operator()(const SetClockRate& rate) const {
-    return {Kind::drift, rate.parts_per_million != 0 ? Role::start : Role::end};
+    return {FaultKind::drift, rate.parts_per_million != 0 ? Role::start : Role::end};
   }
   // A strategy's journal has the same lines for a full and a slow disk as a program.
   FaultStep operator()(const SetDisk& disk) const {
-    if (disk.state.failing) return {Kind::disk_error, Role::start};
-    return {Kind::disk, disk.state.is_usual() ? Role::end : Role::start};
+    if (disk.state.failing) return {FaultKind::disk_error, Role::start};
+    return {FaultKind::disk, disk.state.is_usual() ? Role::end : Role::start};
   }
-  FaultStep operator()(const WipeDisk&) const { return {Kind::wipe, Role::start}; }
-  FaultStep operator()(const StallLinks&) const { return {Kind::stall, Role::start}; }
-  FaultStep operator()(const LoseMessage&) const { return {Kind::loss, Role::instant}; }
-  FaultStep operator()(const DoubleMessage&) const { return {Kind::duplicate, Role::start}; }
-  FaultStep operator()(const HoldMessage&) const { return {Kind::hold, Role::start}; }
-  FaultStep operator()(const ReleaseMessage&) const { return {Kind::hold, Role::end}; }
-  FaultStep operator()(const Join&) const { return {Kind::join, Role::instant}; }
-  FaultStep operator()(const Leave&) const { return {Kind::leave, Role::start}; }
-  FaultStep operator()(const Left&) const { return {Kind::leave, Role::start}; }
-  FaultStep operator()(const RemoveMember&) const { return {Kind::remove, Role::instant}; }
-  FaultStep operator()(const MoveNode&) const { return {Kind::move, Role::instant}; }
+  FaultStep operator()(const WipeDisk&) const { return {FaultKind::wipe, Role::start}; }
+  FaultStep operator()(const StallLinks&) const { return {FaultKind::stall, Role::start}; }
+  FaultStep operator()(const LoseMessage&) const { return {FaultKind::loss, Role::instant}; }
+  FaultStep operator()(const DoubleMessage&) const { return {FaultKind::duplicate, Role::start}; }
+  FaultStep operator()(const HoldMessage&) const { return {FaultKind::hold, Role::start}; }
+  FaultStep operator()(const ReleaseMessage&) const { return {FaultKind::hold, Role::end}; }
+  FaultStep operator()(const Join&) const { return {FaultKind::join, Role::instant}; }
+  FaultStep operator()(const Leave&) const { return {FaultKind::leave, Role::start}; }
+  FaultStep operator()(const Left&) const { return {FaultKind::leave, Role::start}; }
+  FaultStep operator()(const RemoveMember&) const { return {FaultKind::remove, Role::instant}; }
+  FaultStep operator()(const MoveNode&) const { return {FaultKind::move, Role::instant}; }
   FaultStep operator()(const SetLinkRate& rate) const {
-    return {Kind::slow_link, rate.bytes_per_second > 0 ? Role::start : Role::end};
+    return {FaultKind::slow_link, rate.bytes_per_second > 0 ? Role::start : Role::end};
   }
-  FaultStep operator()(const StepClock&) const { return {Kind::clock_step, Role::instant}; }
-  FaultStep operator()(const Suspend&) const { return {Kind::suspend, Role::start}; }
-  FaultStep operator()(const TakeSnapshot&) const { return {Kind::snapshot, Role::instant}; }
-  FaultStep operator()(const RestoreBackup&) const { return {Kind::restore, Role::instant}; }
-  FaultStep operator()(const RevertMemory&) const { return {Kind::revert, Role::instant}; }
-  FaultStep operator()(const CloneDisk&) const { return {Kind::clone, Role::instant}; }
+  FaultStep operator()(const StepClock&) const { return {FaultKind::clock_step, Role::instant}; }
+  FaultStep operator()(const Suspend&) const { return {FaultKind::suspend, Role::start}; }
+  FaultStep operator()(const TakeSnapshot&) const { return {FaultKind::snapshot, Role::instant}; }
+  FaultStep operator()(const RestoreBackup&) const { return {FaultKind::restore, Role::instant}; }
+  FaultStep operator()(const RevertMemory&) const { return {FaultKind::revert, Role::instant}; }
+  FaultStep operator()(const CloneDisk&) const { return {FaultKind::clone, Role::instant}; }
   FaultStep operator()(const SetPreemption& preemption) const {
-    return setting(Kind::preempt, preemption.probability > 0);
+    return setting(FaultKind::preempt, preemption.probability > 0);
   }
   // It ends the time in which a power cut can undo the earlier writes.
-  FaultStep operator()(const SyncDisks&) const { return {Kind::sync, Role::end}; }
+  FaultStep operator()(const SyncDisks&) const { return {FaultKind::sync, Role::end}; }
   FaultStep operator()(const StrikeSegment& strike) const {
-    return {strike.action == StrikeSegment::Action::late ? Kind::late : Kind::race, Role::instant};
+    return {strike.action == StrikeSegment::Action::late ? FaultKind::late : FaultKind::race,
+            Role::instant};
   }
   // These two leave nothing from which a program would need time to recover.
-  FaultStep operator()(const FragmentSegments&) const { return {Kind::fragment, Role::instant}; }
-  FaultStep operator()(const RepeatLoad&) const { return {Kind::idle, Role::instant}; }
+  FaultStep operator()(const FragmentSegments&) const {
+    return {FaultKind::fragment, Role::instant};
+  }
+  FaultStep operator()(const RepeatLoad&) const { return {FaultKind::idle, Role::instant}; }
   FaultStep operator()(const SetCapacity& capacity) const {
-    return {Kind::congestion, capacity.messages_per_second > 0 ? Role::start : Role::end};
+    return {FaultKind::congestion, capacity.messages_per_second > 0 ? Role::start : Role::end};
   }
 };
 
 template <typename Predicate>
-std::vector<Kind> kinds_with(const Predicate& has) {
-  std::vector<Kind> kinds;
+std::vector<FaultKind> kinds_with(const Predicate& has) {
+  std::vector<FaultKind> kinds;
   for (const FaultRow& row : fault_table) {
     if (has(row)) kinds.push_back(row.kind);
   }
@@ -601,38 +572,49 @@ bool needs_sockets(FaultKind kind) {
   return row_of(kind).hosts == Hosts::sockets || row_of(kind).hosts == Hosts::applications;
 }
 
-void select_fault(FaultKind kind, TestOptions& options, const FaultValue& value) {
-  const FaultRow& row = row_of(kind);
-  FaultOptions& faults = options.faults;
-  const bool has_value = value.index() != 0;
-  std::visit(Match{[&](std::monostate) {
-                     if (!is_selected(row, options)) faults.more.emplace_back(row.name);
-                   },
-                   [&](bool FaultOptions::*field) { faults.*field = true; },
-                   [&](bool TestOptions::*field) { options.*field = true; },
-                   [&](double FaultOptions::*field) {
-                     faults.*field = has_value ? std::get<double>(value) : row.random.probability;
-                   },
-                   [&](Duration FaultOptions::*field) {
-                     faults.*field = has_value ? std::get<Duration>(value) : usual_stall;
-                   }},
-             row.random.field);
+void select_fault(FaultKind kind, FaultOptions& faults, const FaultValue& value) {
+  if (value == FaultValue(0.0) || value == FaultValue(Duration::zero())) {
+    faults.kinds.erase(kind);
+    return;
+  }
+  FaultSetting& selected = faults.kinds[kind];
+  selected.value = value == FaultValue() ? row_of(kind).random.usual : value;
+  if (selected.distribution == Distribution::jepsen) selected.distribution = Distribution::both;
 }
 
-bool is_selected(const FaultRow& row, const TestOptions& options) {
-  const FaultOptions& faults = options.faults;
-  return std::visit(
-      Match{[&](std::monostate) { return std::ranges::count(faults.more, row.name) > 0; },
-            [&](bool FaultOptions::*field) { return faults.*field; },
-            [&](bool TestOptions::*field) { return options.*field; },
-            [&](double FaultOptions::*field) { return faults.*field > 0; },
-            [&](Duration FaultOptions::*field) { return faults.*field > Duration::zero(); }},
-      row.random.field);
+void select_nemesis(FaultKind kind, FaultOptions& faults) {
+  if (row_of(kind).random.nemesis != Jepsen::separate) return select_fault(kind, faults);
+  const bool has_usual = is_selected(kind, faults);
+  faults.kinds[kind].distribution = has_usual ? Distribution::both : Distribution::jepsen;
 }
 
-bool is_selected_by_either_flag(const FaultRow& row, const TestOptions& options) {
-  return is_selected(row, options) ||
-         (row.random.nemesis != nullptr && options.*row.random.nemesis);
+void clear_nemesis(FaultOptions& faults) {
+  for (const FaultRow& row : fault_table) {
+    if (!is_nemesis(row.kind, faults)) continue;
+    Distribution& distribution = faults.kinds[row.kind].distribution;
+    if (distribution == Distribution::both) {
+      distribution = Distribution::usual;
+    } else {
+      faults.kinds.erase(row.kind);
+    }
+  }
+}
+
+bool is_selected(FaultKind kind, const FaultOptions& faults) {
+  return faults.has(kind) && faults.kinds.at(kind).distribution != Distribution::jepsen;
+}
+
+bool is_nemesis(FaultKind kind, const FaultOptions& faults) {
+  return faults.has(kind) && (row_of(kind).random.nemesis == Jepsen::same ||
+                              faults.kinds.at(kind).distribution != Distribution::usual);
+}
+
+double probability_of(FaultKind kind, const FaultOptions& faults) {
+  return faults.has(kind) ? std::get<double>(faults.kinds.at(kind).value) : 0;
+}
+
+Duration length_of(FaultKind kind, const FaultOptions& faults) {
+  return faults.has(kind) ? std::get<Duration>(faults.kinds.at(kind).value) : Duration::zero();
 }
 
 std::vector<FaultKind> kinds_in_set(std::string_view name) {

@@ -14,7 +14,7 @@
 
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/faults/scenario.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 
@@ -62,7 +62,7 @@ struct FaultDraw {
   Random& random;
   std::uint32_t node_count = 0;
   std::function<std::uint32_t()> node;  // chooses the node to strike
-  std::uint32_t capacity = 0;           // as in TestOptions
+  std::uint32_t capacity = 0;           // as in EnvironmentOptions
 };
 
 struct DrawnFault {
@@ -74,21 +74,23 @@ struct DrawnFault {
 
 // How `test`, `sim` and `sweep` offer a kind.
 struct RandomFaults {
-  // Where the options say that the kind is selected. A kind that has no field of its own is listed
-  // in FaultOptions::more.
-  using Field = std::variant<std::monostate, bool FaultOptions::*, double FaultOptions::*,
-                             Duration FaultOptions::*, bool TestOptions::*>;
+  // What --nemesis makes of the kind. It passes one that Jepsen lacks on to --faults.
+  enum class Nemesis : std::uint8_t {
+    unknown,
+    same,     // Both flags select the same faults.
+    separate  // It selects FaultSetting::Distribution::jepsen.
+  };
 
   std::string_view help{};    // empty if these commands do not generate the kind
   std::string_view phrase{};  // in a summary; {:g} stands for a probability in per cent
-  Field field{};
-  double probability = 0;  // the default, if the field is one
-  // If set, --nemesis selects this field instead, for which Jepsen's distribution applies.
-  bool TestOptions::*nemesis = nullptr;
+  FaultValue usual{};         // the default, if the kind takes a probability or a time
+  Nemesis nemesis = Nemesis::unknown;
   FaultSet set = FaultSet::none;
   bool recurs = false;       // --nemesis-interval spaces its faults
   std::uint64_t stream = 0;  // if set, fault_generator.cpp calls FaultRow::draw with this stream
   std::optional<FaultKind> as{};  // without `help`: the kind that the name selects
+
+  bool is_of_jepsen() const { return nemesis != Nemesis::unknown; }
 };
 
 // How `hunt` offers a kind.
@@ -152,14 +154,20 @@ bool needs_sockets(FaultKind kind);
 
 // --- Random faults ---
 
-// The value of `loss=0.05` or `stall=1s`, or nothing for the default.
-using FaultValue = std::variant<std::monostate, double, Duration>;
-
-// The kind is one with RandomFaults::help, and `value` is of the type of its field.
-void select_fault(FaultKind kind, TestOptions& options, const FaultValue& value = {});
-bool is_selected(const FaultRow& row, const TestOptions& options);
-// Also true if only the field of --nemesis is set.
-bool is_selected_by_either_flag(const FaultRow& row, const TestOptions& options);
+// Selects a kind with RandomFaults::help, as --faults does. `value` is empty for the default, or of
+// the type of RandomFaults::usual. A value of zero removes the kind.
+void select_fault(FaultKind kind, FaultOptions& faults, const FaultValue& value = {});
+// Selects a kind that Jepsen has, as --nemesis does.
+void select_nemesis(FaultKind kind, FaultOptions& faults);
+// Removes all that select_nemesis() can select.
+void clear_nemesis(FaultOptions& faults);
+// Whether the options have what the respective function selects. FaultOptions::has() is true after
+// either.
+bool is_selected(FaultKind kind, const FaultOptions& faults);
+bool is_nemesis(FaultKind kind, const FaultOptions& faults);
+// The value of a kind that takes one of this type, or zero if the kind is not selected.
+double probability_of(FaultKind kind, const FaultOptions& faults);
+Duration length_of(FaultKind kind, const FaultOptions& faults);
 // The kinds of a name that stands for several: "chaos", "all" or "clock". Otherwise none.
 std::vector<FaultKind> kinds_in_set(std::string_view name);
 

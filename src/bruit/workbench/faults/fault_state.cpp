@@ -11,9 +11,9 @@
 namespace bruit::workbench {
 
 FaultState::FaultState(const TestOptions& options)
-    : FaultState(static_cast<std::uint32_t>(options.nodes.size()),
-                 {options.latency_distribution, options.latency}) {
-  conditions_.capacity = usual_capacity_ = options.capacity;
+    : FaultState(static_cast<std::uint32_t>(options.load.nodes.size()),
+                 {options.environment.latency_distribution, options.environment.latency}) {
+  conditions_.capacity = usual_capacity_ = options.environment.capacity;
 }
 
 FaultState::FaultState(std::uint32_t node_count, const LatencyModel& usual_latency)

@@ -11,7 +11,7 @@
 #include "bruit/workbench/basics/disk_state.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/network/conditions.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

@@ -21,7 +21,7 @@
 #include <vector>
 
 #include "bruit/workbench/history/history.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

@@ -35,8 +35,8 @@ Nemesis::Nemesis(const TestOptions& options, FaultState& state, EventQueue& queu
       network_(network),
       history_(history),
       target_(target),
-      scenario_(options.scenario != nullptr
-                    ? options.scenario
+      scenario_(options.faults.scenario != nullptr
+                    ? options.faults.scenario
                     : std::make_shared<const Scenario>(generate_faults(options))) {
   for (const auto& [at, fault] : scenario_->faults) {
     if (const auto* message = message_of(fault)) network_.count_messages_like(*message);
@@ -173,15 +173,15 @@ void Nemesis::on_message_fault(const MessageFault& message_fault, Time now) {
 }
 
 void Nemesis::record_fault(const Fault& fault, Time now) {
-  if (!options_.faults_in_history) return;
-  record(now, "fault", Edn(to_text(fault, options_.nodes)));
+  if (!options_.faults.are_in_history) return;
+  record(now, "fault", Edn(to_text(fault, options_.load.nodes)));
 }
 
 void Nemesis::apply(const Fault& fault, Time now) {
   if (const auto* partition = std::get_if<StartPartition>(&fault)) {
     record(now, "start-partition", Edn::keyword(to_string(partition->shape)));
     carry_out(fault, now);
-    record(now, "start-partition", to_edn(partition->grudge, options_.nodes));
+    record(now, "start-partition", to_edn(partition->grudge, options_.load.nodes));
   } else if (std::holds_alternative<StopPartition>(fault)) {
     record(now, "stop-partition", Nil{});
     carry_out(fault, now);
@@ -224,8 +224,9 @@ void Nemesis::carry_out(const Fault& fault, Time now) {
 void Nemesis::finish(Time now) {
   if (!std::exchange(running_, false)) return;
   // Maelstrom's last operation, whether or not a partition is in force.
-  const bool has_partitions =
-      options_.scenario == nullptr ? options_.partition : state_.partition().has_value();
+  const bool has_partitions = options_.faults.scenario == nullptr
+                                  ? options_.faults.has(FaultKind::partition)
+                                  : state_.partition().has_value();
   if (has_partitions) apply(StopPartition{}, now);
   for (std::uint32_t index = 0; index < state_.nodes().size(); ++index) {
     apply_waiting_crash(index, now);

@@ -17,7 +17,7 @@
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/network.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

@@ -9,7 +9,7 @@
 
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/history/edn.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

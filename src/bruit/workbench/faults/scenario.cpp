@@ -89,10 +89,10 @@ bool needs_open_cluster(const Scenario& scenario) {
 }
 
 bool is_open_cluster(const TestOptions& options) {
-  if (options.random_options || options.keys) return true;
-  if (options.scenario != nullptr) return needs_open_cluster(*options.scenario);
-  return std::ranges::any_of(fault_rows(), [&](const FaultRow& row) {
-    return needs_open_cluster(row.hosts) && is_selected(row, options);
+  if (options.environment.random_options || options.load.keys) return true;
+  if (options.faults.scenario != nullptr) return needs_open_cluster(*options.faults.scenario);
+  return std::ranges::any_of(options.faults.kinds, [](const auto& entry) {
+    return needs_open_cluster(row_of(entry.first).hosts);
   });
 }
 

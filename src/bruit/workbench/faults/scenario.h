@@ -5,7 +5,7 @@
 // shrinker) makes one of these, and one piece of code carries it out (nemesis.h). So every run can
 // be written down, replayed, and made smaller.
 //
-// Times count from the beginning of the load. Nodes are positions in TestOptions::nodes.
+// Times count from the beginning of the load. Nodes are positions in LoadOptions::nodes.
 #pragma once
 
 #include <chrono>
@@ -21,7 +21,7 @@
 #include "bruit/workbench/faults/invocation.h"
 #include "bruit/workbench/faults/partition.h"
 #include "bruit/workbench/network/links.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 
@@ -112,7 +112,7 @@ struct SetDuplication {
   friend bool operator==(const SetDuplication&, const SetDuplication&) = default;
 };
 // From now on all links between nodes together carry this many messages per second, which is at
-// most `capacity_max`. Zero restores TestOptions::capacity.
+// most `capacity_max`. Zero restores EnvironmentOptions::capacity.
 struct SetCapacity {
   std::uint32_t messages_per_second = 0;
   friend bool operator==(const SetCapacity&, const SetCapacity&) = default;
@@ -273,7 +273,7 @@ struct TimedFault {
 // A client operation. If the client is still busy, it follows as soon as that one has ended.
 struct TimedOperation {
   Duration at{};
-  std::uint32_t client = 0;  // below TestOptions::concurrency; talks to node `client` mod n
+  std::uint32_t client = 0;  // below LoadOptions::concurrency; talks to node `client` mod n
   Invocation what{};         // one that the workload has
   bool is_for_node = false;  // `client` is the first client of a node, and any idle one may ask
   friend bool operator==(const TimedOperation&, const TimedOperation&) = default;

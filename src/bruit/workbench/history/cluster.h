@@ -9,7 +9,6 @@
 #include <optional>
 
 #include "bruit/workbench/history/history.h"
-#include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
 
@@ -41,10 +40,5 @@ struct Cluster {
     return StartUp{StartUp::Request::topology, client - nodes};
   }
 };
-
-inline Cluster cluster_of(const TestOptions& options) {
-  return {.nodes = static_cast<std::uint32_t>(options.nodes.size()),
-          .concurrency = options.concurrency};
-}
 
 }  // namespace bruit::workbench

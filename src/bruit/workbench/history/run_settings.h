@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "bruit/workbench/basics/workload.h"
 #include "bruit/workbench/history/edn.h"
-#include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
 

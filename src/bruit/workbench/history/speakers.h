@@ -27,7 +27,6 @@ class Speakers {
   Speakers() = default;
   Speakers(const Cluster& cluster, std::vector<std::string> nodes)
       : cluster_(cluster), nodes_(std::move(nodes)) {}
-  explicit Speakers(const TestOptions& options) : Speakers(cluster_of(options), options.nodes) {}
 
   // From now on, each entry that when() or place() names is appended to `cited`, unless it is null.
   void record_citations(std::vector<Citation>* cited) { cited_ = cited; }

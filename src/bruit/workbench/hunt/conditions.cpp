@@ -21,7 +21,7 @@ template <typename Predicate>
 ConditionScope scope_among_challenges(Workload workload, const Predicate& has) {
   const auto all = series();
   const bool any = std::any_of(all.begin(), all.end(), [&](const SeriesChallenge& challenge) {
-    return challenge.options.workload == workload && has(challenge.options);
+    return challenge.options.load.workload == workload && has(challenge.options);
   });
   return any ? ConditionScope::challenge : ConditionScope::maelstrom;
 }
@@ -48,8 +48,9 @@ std::optional<HuntCondition> condition_of(const Fault& fault, const HuntCase& te
   };
   const HuntCondition partition{
       .what = "a partition",
-      .scope = scope_among_challenges(test.workload,
-                                      [](const TestOptions& each) { return each.partition; })};
+      .scope = scope_among_challenges(test.workload, [](const TestOptions& each) {
+        return each.faults.has(FaultKind::partition);
+      })};
   const auto cut = [&](const CutLinks& cut_links) {
     const Links& links = cut_links.links;
     if (!links.both_ways) return beyond("a link that fails in one direction only");
@@ -95,17 +96,18 @@ std::vector<HuntCondition> conditions_of(const HuntCase& test) {
   };
   if (test.nodes > 1 && !test.is_of_application()) {
     add(count_of(test.nodes, "node"),
-        [&](const TestOptions& each) { return each.nodes.size() >= test.nodes; });
+        [&](const TestOptions& each) { return each.load.nodes.size() >= test.nodes; });
   }
   // Most clients of a long test are only a reserve.
   if (const std::uint32_t clients = test.clients / test.nodes;
       clients > fewest_clients_per_node(test.workload) && !test.time_scale) {
-    add(count_of(clients, "client") + " per node",
-        [&](const TestOptions& each) { return each.concurrency / each.nodes.size() >= clients; });
+    add(count_of(clients, "client") + " per node", [&](const TestOptions& each) {
+      return each.load.concurrency / each.load.nodes.size() >= clients;
+    });
   }
   if (test.latency > Duration::zero()) {
     add("a latency of " + core::format_duration(test.latency),
-        [&](const TestOptions& each) { return each.latency >= test.latency; });
+        [&](const TestOptions& each) { return each.environment.latency >= test.latency; });
   }
   for (const TimedFault& timed : test.scenario.faults) {
     auto condition = condition_of(timed.fault, test);
@@ -124,7 +126,7 @@ std::vector<HuntCondition> conditions_of(const HuntCase& test) {
   if (test.time_limit > quiet_period && !test.scenario.faults.empty()) {
     conditions.push_back({"a test of " + core::format_duration(test.time_limit),
                           scope_among_challenges(test.workload, [&](const TestOptions& each) {
-                            return each.time_limit >= test.time_limit;
+                            return each.load.time_limit >= test.time_limit;
                           })});
   }
   return conditions;
@@ -134,7 +136,7 @@ std::vector<std::string> challenges_of(Workload workload) {
   std::vector<std::string> names;
   for (const SeriesChallenge& challenge : series()) {
     const bool is_second_run = challenge.name.find(' ') != std::string_view::npos;
-    if (challenge.options.workload == workload && !is_second_run) {
+    if (challenge.options.load.workload == workload && !is_second_run) {
       names.emplace_back(challenge.name);
     }
   }

@@ -112,12 +112,13 @@ class ShortDrawing {
   bool is_calm() const { return plan_.faults.empty() || number_ % calm_every == 0; }
 
   void use_cluster_of(const TestOptions& challenge) {
-    test_.nodes = static_cast<std::uint32_t>(challenge.nodes.size());
-    test_.clients = challenge.concurrency;
+    test_.nodes = static_cast<std::uint32_t>(challenge.load.nodes.size());
+    test_.clients = challenge.load.concurrency;
     // Real messages take time even where a challenge adds no latency. In virtual time they would
     // take none, so nothing could ever happen between a request and its acknowledgement.
-    if (challenge.latency > Duration::zero()) test_.latency = challenge.latency;
-    test_.keys = challenge.key_count;
+    if (challenge.environment.latency > Duration::zero())
+      test_.latency = challenge.environment.latency;
+    test_.keys = challenge.load.key_count;
     test_.has_fixed_cluster = true;
   }
 

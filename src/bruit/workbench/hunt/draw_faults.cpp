@@ -202,7 +202,7 @@ void FaultGenerator::partition() {
   make_partition_cut(start, random_);
   // One partition of a challenge can last for its whole load, which outlasts a limited retry.
   if (allows_long_outage_ && test_.scenario.faults.empty() && random_.chance(long_outage_share)) {
-    test_.time_limit = plan_.challenge.value().time_limit;
+    test_.time_limit = plan_.challenge.value().load.time_limit;
     test_.rate = long_outage_operations / seconds_of(test_.time_limit);
     return put({}, std::move(start));
   }

@@ -44,26 +44,28 @@ Scenario whole_scenario(const HuntCase& test) {
 // faults, and among the few operations of a shrunk test of keys.
 void set_policy(const HuntCase& test, TestOptions& options) {
   if (const auto& recorded = test.recorded_policy) {
-    options.requires_proof = recorded->requires_proof;
-    options.allows_failures = recorded->allows_failures;
-    options.fails_on = recorded->fails_on;
+    options.policy.requires_proof = recorded->requires_proof;
+    options.policy.allows_failures = recorded->allows_failures;
+    options.policy.fails_on = recorded->fails_on;
     return;
   }
-  options.requires_proof = true;
+  options.policy.requires_proof = true;
   const bool is_keyed = has_keys(test.workload) || test.workload == Workload::lin_kv;
-  options.allows_failures = !test.scenario.faults.empty() || (test.scenario.operations && is_keyed);
+  options.policy.allows_failures =
+      !test.scenario.faults.empty() || (test.scenario.operations && is_keyed);
   // The nodes must also agree on a value that was never acknowledged.
   if (test.workload == Workload::broadcast || test.workload == Workload::g_set) {
-    options.fails_on = {"last-read-lacks"};
+    options.policy.fails_on = {"last-read-lacks"};
   }
 }
 
 void add_policy_flags(const HuntCase& test, std::vector<std::string>& flags) {
   TestOptions policy;
   set_policy(test, policy);
-  if (policy.requires_proof) flags.emplace_back("--require-proof");
-  if (policy.allows_failures) flags.emplace_back("--allow-failures");
-  for (const std::string& kind : policy.fails_on) flags.insert(flags.end(), {"--fail-on", kind});
+  if (policy.policy.requires_proof) flags.emplace_back("--require-proof");
+  if (policy.policy.allows_failures) flags.emplace_back("--allow-failures");
+  for (const std::string& kind : policy.policy.fails_on)
+    flags.insert(flags.end(), {"--fail-on", kind});
 }
 
 std::vector<std::string> application_flags_of(const HuntCase& test) {
@@ -145,28 +147,28 @@ Duration full_recovery(const HuntCase& test) {
 
 TestOptions options_of(const HuntCase& test) {
   TestOptions options;
-  options.workload = test.workload;
-  options.nodes = numbered_nodes(test.nodes);
-  options.concurrency = test.clients;
-  options.rate = test.rate;
-  options.time_limit = test.time_limit;
-  options.latency = test.latency;
-  options.key_count = test.keys;
-  options.recovery = test.recovery;
+  options.load.workload = test.workload;
+  options.load.nodes = numbered_nodes(test.nodes);
+  options.load.concurrency = test.clients;
+  options.load.rate = test.rate;
+  options.load.time_limit = test.time_limit;
+  options.environment.latency = test.latency;
+  options.load.key_count = test.keys;
+  options.load.recovery = test.recovery;
   options.seed = test.seed;
-  options.warm_up = test.warm_up;
-  options.request_timeout = test.request_timeout;
-  if (test.time_scale) options.network = NetworkModel::ideal;
-  options.virtual_time = test.time == HuntTime::virtual_time;
+  options.load.warm_up = test.warm_up;
+  options.load.request_timeout = test.request_timeout;
+  if (test.time_scale) options.environment.network = NetworkModel::ideal;
+  options.environment.virtual_time = test.time == HuntTime::virtual_time;
   if (test.has_schedule()) {
-    options.scenario = std::make_shared<const Scenario>(whole_scenario(test));
+    options.faults.scenario = std::make_shared<const Scenario>(whole_scenario(test));
   }
   if (test.expected_recovery) {
-    options.expected_recovery = test.expected_recovery->within;
-    options.serving_nodes = test.expected_recovery->serving_nodes;
+    options.policy.expected_recovery = test.expected_recovery->within;
+    options.policy.serving_nodes = test.expected_recovery->serving_nodes;
   }
-  options.expected_reads = test.expected_reads;
-  if (test.do_all_nodes_read) options.reading_nodes = test.nodes;
+  options.policy.expected_reads = test.expected_reads;
+  if (test.do_all_nodes_read) options.policy.reading_nodes = test.nodes;
   set_policy(test, options);
   return options;
 }
@@ -195,7 +197,7 @@ std::vector<std::string> flags_of(const HuntCase& test) {
   if (test.latency > Duration::zero()) {
     flags.insert(flags.end(), {"--latency", fmt::format("{:g}", seconds_of(test.latency) * 1000)});
   }
-  if (!test.scenario.operations && test.keys != TestOptions().key_count) {
+  if (!test.scenario.operations && test.keys != LoadOptions().key_count) {
     flags.insert(flags.end(), {"--key-count", std::to_string(test.keys)});
   }
   if (test.warm_up > Duration::zero()) {

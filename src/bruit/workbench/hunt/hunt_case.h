@@ -12,7 +12,7 @@
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/hunt/aims/aim.h"
 #include "bruit/workbench/options/application.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 
@@ -56,7 +56,7 @@ struct HuntCase {
   double rate = 10;           // operations a second
   Duration time_limit = std::chrono::seconds(1);
   Duration latency{};
-  std::uint32_t keys = TestOptions().key_count;  // at a time; of the workloads that have keys
+  std::uint32_t keys = LoadOptions().key_count;  // at a time; of the workloads that have keys
   Duration recovery = quiet_period;              // from the last fault to the last reads
   std::uint64_t seed = 0;
   Scenario scenario{};  // if it lists no operations, `seed`, `rate` and `keys` draw them

@@ -59,12 +59,12 @@ void expect_reads(const HuntPlan& plan, HuntCase& test) {
 HuntPlan plan_for_challenge(std::string_view name, std::uint64_t seed) {
   // Of the two runs of 6b, the second adds partitions.
   const TestOptions& options = series_of(name).back()->options;
-  HuntPlan plan{.workload = options.workload,
+  HuntPlan plan{.workload = options.load.workload,
                 .faults = {},
-                .nodes_most = static_cast<std::uint32_t>(options.nodes.size()),
+                .nodes_most = static_cast<std::uint32_t>(options.load.nodes.size()),
                 .seed = seed,
                 .challenge = options};
-  if (options.partition) plan.faults.push_back(FaultKind::partition);
+  if (options.faults.has(FaultKind::partition)) plan.faults.push_back(FaultKind::partition);
   return plan;
 }
 

@@ -31,8 +31,8 @@ auto at(List& list, std::size_t position) {
 Duration latency_of_challenge(const HuntCase& test) {
   for (const SeriesChallenge& challenge : series()) {
     const TestOptions& options = challenge.options;
-    if (options.workload == test.workload && options.nodes.size() == test.nodes) {
-      return options.latency;
+    if (options.load.workload == test.workload && options.load.nodes.size() == test.nodes) {
+      return options.environment.latency;
     }
   }
   return test.latency;

@@ -12,8 +12,8 @@ namespace bruit::workbench {
 ApplicationFindings::ApplicationFindings(const Evidence& given, const Policy& chosen)
     : evidence(given),
       policy(chosen),
-      application(*given.options.application),
-      hosts(given.options.nodes),
+      application(*given.options.environment.application),
+      hosts(given.options.load.nodes),
       record(given.application->record),
       faults(given.application->story.entries(record, given.application->seen)) {}
 

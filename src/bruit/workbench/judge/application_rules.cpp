@@ -81,7 +81,7 @@ class ApplicationJudge : ApplicationFindings {
                                    [step](const Op& op) { return op.f == to_string(step); });
     if (last == ops.rend()) return {};
     const Citation cited{.index = last->index};
-    auto named = name_operations({&cited, 1}, evidence.history, Speakers(evidence.options));
+    auto named = name_operations({&cited, 1}, evidence.history, speakers_of(evidence.options.load));
     for (NamedOperation& each : named) {
       each.text = fmt::format("the {} {}", to_string(step),
                               last->type == OpType::ok ? "passed" : "did not pass");
@@ -165,7 +165,7 @@ class ApplicationJudge : ApplicationFindings {
   }
 
   void note_missed_changes() {
-    const Scenario* const scenario = evidence.options.scenario.get();
+    const Scenario* const scenario = evidence.options.faults.scenario.get();
     if (scenario == nullptr) return;
     const auto planned = std::ranges::count_if(scenario->faults, [](const TimedFault& timed) {
       const auto* const kill = std::get_if<Kill>(&timed.fault);
@@ -491,7 +491,7 @@ Edn to_edn(const ApplicationRecord& record, const TestOptions& options) {
   section.set("checks", std::move(checks));
   EdnMap exits;
   for (const ServiceExits& each : record.exits) {
-    exits.entries.push_back({options.nodes[each.host], each.count});
+    exits.entries.push_back({options.load.nodes[each.host], each.count});
   }
   section.set("exits", std::move(exits));
   EdnVector assertions;
@@ -503,7 +503,7 @@ Edn to_edn(const ApplicationRecord& record, const TestOptions& options) {
   section.set("assertions", std::move(assertions));
   EdnMap rates;
   for (const LinkRate& rate : record.rates) {
-    rates.entries.push_back({name_of_rate(rate, options.nodes), rate.highest});
+    rates.entries.push_back({name_of_rate(rate, options.load.nodes), rate.highest});
   }
   section.set("rates", std::move(rates));
   section.set("private-files?", record.files.are_private);

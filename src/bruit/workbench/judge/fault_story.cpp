@@ -107,7 +107,7 @@ std::string describe_disk_state(const DiskState& state) {
 }  // namespace
 
 FaultStory::FaultStory(const TestOptions& options)
-    : options_(options), stretches_(FaultState(options)), runs_(options.nodes.size()) {
+    : options_(options), stretches_(FaultState(options)), runs_(options.load.nodes.size()) {
   std::iota(runs_.begin(), runs_.end(), 0);
 }
 
@@ -128,7 +128,8 @@ void FaultStory::on_fault(const Fault& fault, Time now) {
   if (std::exchange(has_gap_, false) && !kept_lines_.empty()) kept_lines_.emplace_back();
   std::ranges::move(recent_lines_, std::back_inserter(kept_lines_));
   recent_lines_.clear();
-  kept_lines_.push_back(timed("", fmt::format("[bruit: {}]", to_text(fault, options_.nodes)), now));
+  kept_lines_.push_back(
+      timed("", fmt::format("[bruit: {}]", to_text(fault, options_.load.nodes)), now));
   struck_host_ = node_of(fault);
   lines_wanted_ = struck_lines_wanted_ = lines_after_fault;
 }
@@ -147,10 +148,10 @@ void FaultStory::on_log_line(std::uint32_t node, LogOrigin origin, std::string_v
   const bool is_end = origin.note == LogNote::service_ended;
   // After a fault only new kinds of line count, which leaves out the banner of a restart.
   using Novelty = LineKinds::Novelty;
-  const Novelty novelty = kinds_.add(options_.nodes[node], line, {runs_[node], !load_began_});
+  const Novelty novelty = kinds_.add(options_.load.nodes[node], line, {runs_[node], !load_began_});
   if (is_end) begin_run_of(node);
   if (kept_lines_.empty() ? !load_began_ : novelty == Novelty::known && !is_end) return;
-  QuotedLine text = timed(options_.nodes[node], line, now);
+  QuotedLine text = timed(options_.load.nodes[node], line, now);
   text.is_again = novelty == Novelty::again && !kept_lines_.empty();
   if (text.is_again && ++lines_again_ > lines_again_max) return;
   if (std::size_t& wanted = node == struck_host_ ? struck_lines_wanted_ : lines_wanted_;
@@ -178,14 +179,14 @@ std::string FaultStory::service_struck_by(const Fault& fault) const {
     const bool is_source = links->sources.size() < links->destinations.size();
     host = (is_source ? links->sources : links->destinations).front();
   }
-  return host ? options_.application->hosts[*host].service : std::string();
+  return host ? options_.environment.application->hosts[*host].service : std::string();
 }
 
 std::string FaultStory::describe_links(const Links& links) const {
   const auto names = [&](const std::vector<std::uint32_t>& hosts) {
     std::vector<std::string> all;
     all.reserve(hosts.size());
-    for (const std::uint32_t host : hosts) all.push_back(options_.nodes[host]);
+    for (const std::uint32_t host : hosts) all.push_back(options_.load.nodes[host]);
     return enumerate(all);
   };
   if (links.both_ways && links.sources.size() + links.destinations.size() > 2) {
@@ -196,11 +197,11 @@ std::string FaultStory::describe_links(const Links& links) const {
 }
 
 std::string FaultStory::describe_effect(const Fault& fault) const {
-  std::string host = node_of(fault) ? options_.nodes[*node_of(fault)] : "";
-  if (options_.application->is_command()) host = "the command's host";
+  std::string host = node_of(fault) ? options_.load.nodes[*node_of(fault)] : "";
+  if (options_.environment.application->is_command()) host = "the command's host";
   return std::visit(
       Match{[&](const Kill& kill) {
-              const int signal = options_.application->hosts[kill.node].stop_signal();
+              const int signal = options_.environment.application->hosts[kill.node].stop_signal();
               if (kill.is_stop) return host + " was stopped with " + name_of_signal(signal);
               return host + (kill.cuts_power ? " lost power" : " was killed");
             },
@@ -225,7 +226,7 @@ std::string FaultStory::describe_effect(const Fault& fault) const {
               return fmt::format("the disk of {} {}", host, describe_disk_state(disk.state));
             },
             [&](const auto&) {
-              return fmt::format("the fault `{}` began", to_text(fault, options_.nodes));
+              return fmt::format("the fault `{}` began", to_text(fault, options_.load.nodes));
             }},
       fault);
 }
@@ -238,7 +239,7 @@ std::string FaultStory::describe_length(std::size_t stretch) const {
   if (is_one_of<SetDisk>(each.fault) && *end - each.from <= aimed_distance_max) {
     return ", for one call";
   }
-  if (options_.application->is_command()) {
+  if (options_.environment.application->is_command()) {
     return is_one_of<SetDisk>(each.fault) ? ", and stayed so" : "";
   }
   const auto length = std::chrono::ceil<std::chrono::milliseconds>(*end - each.from);
@@ -270,7 +271,8 @@ std::string FaultStory::describe_first_loss(const FaultStretch& cut,
   return fmt::format(" The first loss was {} from {} to {} {}.",
                      lost->has_data() ? head_of_message(*lost, seen.packets).quoted_name()
                                       : "a connection attempt",
-                     options_.nodes[lost->from], options_.nodes[lost->to], at_time(lost->at));
+                     options_.load.nodes[lost->from], options_.load.nodes[lost->to],
+                     at_time(lost->at));
 }
 
 FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRecord& record,
@@ -288,7 +290,7 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
       next != packets.end() && (!record.load || *load_began_ + next->at <= record.load->ended);
   const bool has_previous = previous != packets.rend();
   const auto name = [&](const PacketRecord& packet) {
-    return name_of_packet(packet, fault, options_.nodes);
+    return name_of_packet(packet, fault, options_.load.nodes);
   };
   const std::string effect = describe_effect(fault);
   Entry entry{.moment = effect,
@@ -322,14 +324,15 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
   } else {
     entry.moment += " during the load";
     if (has_previous) {
-      entry.moment += ", following " + name_with_receiver(*previous, fault, options_.nodes);
+      entry.moment += ", following " + name_with_receiver(*previous, fault, options_.load.nodes);
     } else if (has_next) {
-      entry.moment += ", ahead of " + name_with_receiver(*next, fault, options_.nodes);
+      entry.moment += ", ahead of " + name_with_receiver(*next, fault, options_.load.nodes);
     }
     std::string context = describe_first_loss(stretches_.so_far()[stretch], seen);
-    if (context.empty()) context = describe_open_request({packets.begin(), split}, options_.nodes);
+    if (context.empty())
+      context = describe_open_request({packets.begin(), split}, options_.load.nodes);
     if (context.empty()) {
-      context = describe_next_request({split, packets.end()}, seen, options_.nodes);
+      context = describe_next_request({split, packets.end()}, seen, options_.load.nodes);
     }
     entry.detail += context;
   }

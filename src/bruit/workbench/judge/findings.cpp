@@ -19,11 +19,11 @@ void find_impossible_sums(const History& history, const Cluster& cluster, Findin
 }  // namespace
 
 std::vector<Finding> findings_of(const Engine& engine, const ConductLog& conduct) {
-  Findings findings =
-      check_conduct(engine.history(), cluster_of(engine.options()), conduct.outages().of_nodes);
-  if (const Workload workload = engine.options().workload;
+  Findings findings = check_conduct(engine.history(), cluster_of(engine.options().load),
+                                    conduct.outages().of_nodes);
+  if (const Workload workload = engine.options().load.workload;
       workload == Workload::g_counter || workload == Workload::pn_counter) {
-    find_impossible_sums(engine.history(), cluster_of(engine.options()), findings);
+    find_impossible_sums(engine.history(), cluster_of(engine.options().load), findings);
   }
   for (Finding& finding : conduct.findings().sorted()) findings.add(std::move(finding));
   for (Finding& finding : engine.client_findings().sorted()) findings.add(std::move(finding));

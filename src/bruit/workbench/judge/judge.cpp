@@ -71,7 +71,10 @@ bool needs_whole_run(Conduct conduct) {
 class Judge {
  public:
   Judge(const Evidence& evidence, const Policy& policy)
-      : evidence_(evidence), options_(evidence.options), policy_(policy), speakers_(options_) {}
+      : evidence_(evidence),
+        options_(evidence.options),
+        policy_(policy),
+        speakers_(speakers_of(options_.load)) {}
 
   Verdict run() && {
     evidence_.application != nullptr ? judge_steps() : judge_operations();
@@ -109,8 +112,8 @@ class Judge {
     }
     judge_conduct();
     if (evidence_.early_end) judge_early_end(*evidence_.early_end);
-    if (has_transactions(options_.workload)) {
-      std::string remark = remark_on_models(options_.consistency_models);
+    if (has_transactions(options_.load.workload)) {
+      std::string remark = remark_on_models(options_.policy.consistency_models);
       if (!remark.empty()) add("consistency-models", Severity::note, {std::move(remark)});
     }
   }
@@ -133,14 +136,15 @@ class Judge {
 
   // If nothing is written, a correct register refuses every read and every cas.
   bool are_refusals_right(const std::vector<Futility>& futile) const {
-    return policy_.allows_failures && options_.workload == Workload::lin_kv &&
+    return policy_.allows_failures && options_.load.workload == Workload::lin_kv &&
            std::ranges::all_of(futile, [](const Futility& each) {
              return each.may_be_chance && each.f != "write";
            });
   }
 
   bool do_outages_explain(const Futility& futility) const {
-    return explain_failures(evidence_.outages, futility.f, evidence_.history, cluster_of(options_));
+    return explain_failures(evidence_.outages, futility.f, evidence_.history,
+                            cluster_of(options_.load));
   }
 
   // Returns whether the policy excuses all of `futile`, because the test's own faults explain it.
@@ -153,7 +157,8 @@ class Judge {
         {fmt::format(
             "No `{}` succeeded, because the nodes that received it were killed or paused{}.",
             futile.front().f,
-            options_.may_have_journals() ? ", or could not write to their disks" : "")});
+            options_.environment.may_have_journals() ? ", or could not write to their disks"
+                                                     : "")});
     return true;
   }
 
@@ -196,7 +201,7 @@ class Judge {
   // Returns whether it found a violation.
   bool judge_proofs() {
     const CheckResult proofs =
-        find_proofs(options_.workload, evidence_.history, options_.consistency_models);
+        find_proofs(options_.load.workload, evidence_.history, options_.policy.consistency_models);
     if (proofs.validity != Validity::invalid || proofs.lacks_dependencies) return false;
     add_history_findings(proofs, Severity::violation);
     return true;
@@ -215,7 +220,7 @@ class Judge {
   // Maelstrom's checkers throw an exception on some histories that prove a bug. Returns whether it
   // found a violation.
   bool judge_past_exceptions() {
-    if (options_.workload == Workload::kafka) {
+    if (options_.load.workload == Workload::kafka) {
       const CheckResult result = kafka::check_past_exceptions(evidence_.history);
       if (result.validity != Validity::invalid || result.lacks_dependencies) return false;
       add_history_findings(result, Severity::violation);
@@ -238,10 +243,10 @@ class Judge {
     if (result.validity == Validity::unknown) {
       if ((policy_.requires_proof || policy_.is_complete) && judge_past_exceptions()) return;
       add(finding_kinds::unchecked_history, Severity::doubt,
-          reasons_of(options_.workload, result, evidence_.history, speakers_));
+          reasons_of(options_.load.workload, result, evidence_.history, speakers_));
     } else if (result.lacks_dependencies) {
       add_history_findings(result, policy_.excuses_bad_luck ? Severity::doubt : without_proof());
-    } else if (options_.workload == Workload::echo && policy_.requires_proof &&
+    } else if (options_.load.workload == Workload::echo && policy_.requires_proof &&
                evidence_.has_faults) {
       // A node that the test killed or paused could not reply.
       if (!judge_proofs()) add_history_findings(result, Severity::doubt);
@@ -253,24 +258,24 @@ class Judge {
   // The first finding has the text and the operations of all.
   void add_history_findings(const CheckResult& result, Severity severity) {
     const std::size_t first = verdict_.findings.size();
-    for (const std::string& kind : kinds_of_violation(options_.workload, result)) {
+    for (const std::string& kind : kinds_of_violation(options_.load.workload, result)) {
       const bool is_first = verdict_.findings.size() == first;
       std::vector<Citation> cited = result.example.entries();
       Verdict::Finding& finding =
           add(kind, severity, is_first ? explain(result, cited) : Sentences());
-      finding.may_be_slowness = may_be_slowness(kind, options_.workload, result);
+      finding.may_be_slowness = may_be_slowness(kind, options_.load.workload, result);
       if (is_first) finding.operations = named(cited);
     }
   }
 
   Sentences explain(const CheckResult& result, std::vector<Citation>& cited) const {
-    const Workload workload = options_.workload;
+    const Workload workload = options_.load.workload;
     const bool has_cause = !evidence_.stale_cause.empty() && !evidence_.early_end;
     Speakers speakers = speakers_;
     speakers.record_citations(&cited);
     if (has_cause) speakers.omit_advice();
     Sentences text = reasons_of(workload, result, evidence_.history, speakers);
-    if (result.set_full && !result.set_full->died.empty() && !options_.journal_sync) {
+    if (result.set_full && !result.set_full->died.empty() && !options_.environment.journal_sync) {
       text.emplace_back(
           "Without a journal a value is lost if the only node that holds it crashes; with "
           "--strategy rounds, --journal prevents that.");
@@ -285,12 +290,12 @@ class Judge {
   }
 
   void judge_recovery(const RecoveryCheck& check) {
-    if (check.serving() >= options_.serving_nodes) return;
+    if (check.serving() >= options_.policy.serving_nodes) return;
     std::vector<std::string> silent;
     std::vector<Citation> cited;
     for (std::size_t node = 0; node < check.nodes().size(); ++node) {
       if (check.nodes()[node].serves) continue;
-      silent.push_back(options_.nodes[node]);
+      silent.push_back(options_.load.nodes[node]);
       cited.push_back({.index = check.nodes()[node].last_entry});
     }
     const Duration heal = check.began() - evidence_.load_began;
@@ -298,10 +303,10 @@ class Judge {
         add(finding_kinds::no_recovery, Severity::violation,
             {fmt::format("The cluster did not recover: all faults ended {}, and {} later {} still "
                          "accepted no change.",
-                         at_time(heal), core::format_duration(*options_.expected_recovery),
+                         at_time(heal), core::format_duration(*options_.policy.expected_recovery),
                          enumerate(silent)),
              fmt::format("The test expects {} to accept changes, and {} did.",
-                         count_of(options_.serving_nodes, "node"), check.serving())});
+                         count_of(options_.policy.serving_nodes, "node"), check.serving())});
     finding.operations = named(cited);
     finding.time = heal;
   }
@@ -312,7 +317,7 @@ class Judge {
     std::vector<Citation> cited;
     for (std::size_t node = 0; node < check.nodes().size(); ++node) {
       if (check.nodes()[node].has_answered) continue;
-      silent.push_back(options_.nodes[node]);
+      silent.push_back(options_.load.nodes[node]);
       cited.push_back({.index = check.nodes()[node].last_entry});
     }
     const Duration began = check.began() - evidence_.load_began;
@@ -320,12 +325,12 @@ class Judge {
         finding_kinds::unreadable_data, Severity::violation,
         {fmt::format("Acknowledged data cannot be read: no fault was active {}, and {} later {} "
                      "had still answered no read.",
-                     at_time(began), core::format_duration(*options_.expected_reads),
+                     at_time(began), core::format_duration(*options_.policy.expected_reads),
                      enumerate(silent)),
          fmt::format("The last read on {} ended with {}.", silent.front(),
                      describe_client_error(evidence_.history.ops[cited.front().index].error)),
          fmt::format("The test expects {} to answer, and {} did.",
-                     count_of(options_.reading_nodes, "node"), check.reading())});
+                     count_of(options_.policy.reading_nodes, "node"), check.reading())});
     finding.operations = named(cited);
     finding.time = began;
   }
@@ -335,7 +340,7 @@ class Judge {
     if (checked.availability.validity == Validity::valid) return;
     Sentences text;
     if (checked.workload.validity != Validity::invalid) text = evidence_.stale_cause;
-    std::ranges::move(reasons_of(checked.availability, options_.availability),
+    std::ranges::move(reasons_of(checked.availability, options_.policy.availability),
                       std::back_inserter(text));
     Severity severity = checked.stats.all.total() == 0 ? without_proof() : Severity::violation;
     if (checked.availability.validity == Validity::unknown) severity = Severity::doubt;
@@ -367,7 +372,7 @@ class Judge {
 
   void note_unchecked_operations() {
     const Severity severity = policy_.is_complete ? Severity::doubt : Severity::note;
-    if (was_nothing_compared(options_.workload, evidence_.history)) {
+    if (was_nothing_compared(options_.load.workload, evidence_.history)) {
       add(finding_kinds::no_final_read, severity,
           {"No final read succeeded, so no sum was compared."});
     } else if (is_final_set_unread()) {
@@ -400,7 +405,8 @@ class Judge {
         continue;
       }
       const bool is_warning = is_breach(kind.conduct);
-      add(name, is_warning ? Severity::warning : Severity::note, {describe(kind, options_.nodes)});
+      add(name, is_warning ? Severity::warning : Severity::note,
+          {describe(kind, options_.load.nodes)});
       if (!(is_proof || policy_.fails(kind.conduct)) ||
           (evidence_.early_end && needs_whole_run(kind.conduct))) {
         continue;
@@ -425,13 +431,13 @@ class Judge {
     const bool is_sum = kind.conduct == Conduct::impossible_sum;
     if (is_sum && verdict_.find(finding_kinds::wrong_sum) != nullptr) return;
     add(is_sum ? finding_kinds::wrong_sum : to_string(kind.conduct), Severity::violation,
-        {describe(kind, options_.nodes)});
+        {describe(kind, options_.load.nodes)});
   }
 
   void add_empty_read(const KindOfFinding& kind) {
     Sentences text{
         fmt::format("A key had no value after a write to it was acknowledged: {} returned {}.",
-                    options_.nodes[kind.nodes.front()], kind.example)};
+                    options_.load.nodes[kind.nodes.front()], kind.example)};
     std::vector<Citation> cited;
     Speakers speakers = speakers_;
     speakers.record_citations(&cited);
@@ -453,7 +459,7 @@ class Judge {
     if (reads.empty() || verdict_.find(finding_kinds::lost_value) != nullptr) return;
     const auto& [element, acknowledged, read] = reads.front();
     add_lost_value(history.elements.text(element),
-                   cluster_of(options_).node_of(history.ops[read].process),
+                   cluster_of(options_.load).node_of(history.ops[read].process),
                    std::array{Citation{.index = history.ops[acknowledged].index},
                               Citation{.index = history.ops[read].index}});
   }
@@ -463,7 +469,7 @@ class Judge {
     Verdict::Finding& finding = add(
         finding_kinds::lost_value, Severity::violation,
         {fmt::format("Value {} was lost on {}: only the final reads of other nodes returned it.",
-                     value, options_.nodes[node]),
+                     value, options_.load.nodes[node]),
          "Maelstrom's checker misses this loss, because another node was read later."});
     const Sentences& cause = evidence_.stale_cause;
     finding.text.insert(finding.text.begin(), cause.begin(), cause.end());
@@ -490,7 +496,8 @@ class Judge {
              history.elements.text(*element) == kind.example;
     });
     cite_first([&](const Op& op) {
-      return op.type == OpType::ok && op.final && cluster_of(options_).node_of(op.process) == node;
+      return op.type == OpType::ok && op.final &&
+             cluster_of(options_.load).node_of(op.process) == node;
     });
     add_lost_value(kind.example, node, cited);
   }
@@ -520,7 +527,7 @@ class Judge {
       if (!evidence_.is_repeatable) finding.severity = without_proof();
     }
     finding.text = {std::move(reason)};
-    if (end.node) finding.node = options_.nodes[*end.node];
+    if (end.node) finding.node = options_.load.nodes[*end.node];
     if (end.at) finding.time = *end.at - evidence_.load_began;
     finding.ended_test = true;
   }
@@ -538,7 +545,7 @@ bool Policy::fails(Conduct conduct) const {
   return is_breach(conduct) && (is_strict || std::ranges::count(fails_on, to_string(conduct)) > 0);
 }
 
-Policy policy_of(const TestOptions& options) {
+Policy policy_of(const PolicyOptions& options) {
   return {.is_strict = options.strict,
           .fails_on = options.fails_on,
           .allows_failures = options.allows_failures,
@@ -547,9 +554,10 @@ Policy policy_of(const TestOptions& options) {
 
 CheckerResults check_run(const Engine& engine) {
   const TestOptions& options = engine.options();
-  CheckerResults checked = check_workload(options.workload, engine.history(), engine.net(),
-                                          options.availability, options.consistency_models);
-  checked.stats.allows_failures = options.allows_failures;
+  CheckerResults checked =
+      check_workload(options.load.workload, engine.history(), engine.net(),
+                     options.policy.availability, options.policy.consistency_models);
+  checked.stats.allows_failures = options.policy.allows_failures;
   return checked;
 }
 
@@ -557,13 +565,13 @@ CheckerResults check_run(const Engine& engine) {
 void complete_check(const Engine& engine, std::span<const Finding> conduct, CheckResult& result) {
   const TestOptions& options = engine.options();
   const bool has_more_rules =
-      has_transactions(options.workload) || options.workload == Workload::lin_kv;
+      has_transactions(options.load.workload) || options.load.workload == Workload::lin_kv;
   if (!has_more_rules || result.validity == Validity::invalid ||
       std::ranges::any_of(conduct, proves_wrong_data, &Finding::conduct)) {
     return;
   }
-  CheckResult whole = check_history(options.workload, engine.history(), options.consistency_models,
-                                    Rigor::complete);
+  CheckResult whole = check_history(options.load.workload, engine.history(),
+                                    options.policy.consistency_models, Rigor::complete);
   if (whole.validity == Validity::invalid && !whole.lacks_dependencies) result = std::move(whole);
 }
 

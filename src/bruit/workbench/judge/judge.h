@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "bruit/workbench/engine/engine.h"
+#include "bruit/workbench/history/speakers.h"
 #include "bruit/workbench/judge/results.h"
 #include "bruit/workbench/record/verdict.h"
 #include "bruit/workbench/trace/violation.h"
@@ -40,7 +41,9 @@ struct Policy {
 };
 
 // Without `is_complete`, because the built-in strategies have their invariants instead.
-Policy policy_of(const TestOptions& options);
+Policy policy_of(const PolicyOptions& options);
+
+inline Speakers speakers_of(const LoadOptions& load) { return {cluster_of(load), load.nodes}; }
 
 struct ApplicationEvidence;
 

@@ -15,7 +15,7 @@
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/judge/net.h"
 #include "bruit/workbench/network/net_stats.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

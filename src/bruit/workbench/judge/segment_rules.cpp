@@ -83,7 +83,8 @@ void judge_segments(ApplicationFindings& verdict) {
   const ApplicationRecord& record = verdict.record;
   if (seen.race) judge_race(verdict, *seen.race);
   if (seen.stale_link) {
-    const RepeatLoad* const repeat = find_fault<RepeatLoad>(*verdict.evidence.options.scenario);
+    const RepeatLoad* const repeat =
+        find_fault<RepeatLoad>(*verdict.evidence.options.faults.scenario);
     judge_stale_connection(verdict, *seen.stale_link, repeat != nullptr && repeat->forgets);
   }
   if (std::ranges::count(seen.struck, 0) > 0) {

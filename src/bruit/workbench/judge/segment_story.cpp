@@ -68,7 +68,7 @@ const PacketRecord* SegmentStory::find_packet(std::uint64_t order) const {
 }
 
 std::string SegmentStory::link_in_words(HostLink link) const {
-  return fmt::format("from {} to {}", options_.nodes[link.from], options_.nodes[link.to]);
+  return fmt::format("from {} to {}", options_.load.nodes[link.from], options_.load.nodes[link.to]);
 }
 
 // "OK" says little without its request.
@@ -96,7 +96,7 @@ std::string SegmentStory::overtaking_of(const PacketRecord& late) const {
   };
   for (const PacketRecord& each : seen_.packets) {
     // A server may still work on the late packet. What that has caused comes a latency later.
-    if (each.at >= late.at + options_.latency) break;
+    if (each.at >= late.at + options_.environment.latency) break;
     if (each.kind != PacketRecord::Kind::data || each.is_lost || each.order < late.order ||
         each.connection == late.connection) {
       continue;
@@ -114,7 +114,7 @@ std::string SegmentStory::overtaking_of(const PacketRecord& late) const {
 
 FaultStory::Entry SegmentStory::describe_late(const StrikeSegment& strike,
                                               const PacketRecord& packet) const {
-  const bool is_harmless = strike.delay <= options_.application->delay_max;
+  const bool is_harmless = strike.delay <= options_.environment.application->delay_max;
   return {
       .moment = fmt::format("{} arrived {} late{}", name_of(packet),
                             core::format_duration(strike.delay), overtaking_of(packet)),
@@ -124,7 +124,7 @@ FaultStory::Entry SegmentStory::describe_late(const StrikeSegment& strike,
                         "quicker packets, lower max-delay in the file."
                       : ""),
       .at = load_began_ + packet.sent,
-      .service = options_.application->hosts[packet.to].service,
+      .service = options_.environment.application->hosts[packet.to].service,
       .conjunction = "when",
       .may_fail_load = !is_harmless};
 }
@@ -152,9 +152,10 @@ std::string SegmentStory::calls_of(const SegmentObservations::Race& race,
         numbers.size() > 1 ? fmt::format(" (connection {})", numbers.at(call.connection)) : "";
     if (call.from == step_host)
       remark = call.connection == race.copy.connection ? " (the copy)" : " (the original)";
-    text += fmt::format("\n    {:>9}  {} -> {}{}: {}{}", moment_text(call.at),
-                        options_.nodes[call.from], options_.nodes[call.to], remark, call.content(),
-                        &call == &struck && call.from != step_host ? "  [held]" : "");
+    text +=
+        fmt::format("\n    {:>9}  {} -> {}{}: {}{}", moment_text(call.at),
+                    options_.load.nodes[call.from], options_.load.nodes[call.to], remark,
+                    call.content(), &call == &struck && call.from != step_host ? "  [held]" : "");
   }
   return text;
 }
@@ -174,7 +175,8 @@ FaultStory::Entry SegmentStory::describe_race(const StrikeSegment& strike,
   }
   return {
       .moment = fmt::format(
-          "the request \"{}\" to {} was sent twice{}", race.original.label, options_.nodes[server],
+          "the request \"{}\" to {} was sent twice{}", race.original.label,
+          options_.load.nodes[server],
           strike.action == StrikeSegment::Action::race ? ", and the two overlapped" : ""),
       .detail = fmt::format(
           "bruit sent a copy of that request {}, as a double click or a "
@@ -182,7 +184,7 @@ FaultStory::Entry SegmentStory::describe_race(const StrikeSegment& strike,
           "this order:{}",
           how, reply_in_words(race.original), reply_in_words(race.copy), calls_of(race, packet)),
       .at = load_began_ + packet.sent,
-      .service = options_.application->hosts[server].service,
+      .service = options_.environment.application->hosts[server].service,
       .conjunction = "when"};
 }
 
@@ -198,14 +200,14 @@ std::optional<FaultStory::Entry> SegmentStory::describe_rest(const RepeatLoad& r
                           .at = began,
                           .may_fail_load = false};
   if (const std::optional<HostLink> stale = seen_.segments.stale_link) {
-    const std::string& from = options_.nodes[stale->from];
-    const std::string& to = options_.nodes[stale->to];
+    const std::string& from = options_.load.nodes[stale->from];
+    const std::string& to = options_.load.nodes[stale->to];
     entry.moment +=
         repeat.forgets
             ? fmt::format(", when {} used an idle connection to {} that the network had forgotten",
                           from, to)
             : fmt::format(", when {} used an idle connection just as {} closed it", from, to);
-    entry.service = options_.application->hosts[stale->from].service;
+    entry.service = options_.environment.application->hosts[stale->from].service;
   }
   return entry;
 }

@@ -8,18 +8,18 @@
 
 namespace bruit::workbench {
 
-SkippedWork::SkippedWork(const TestOptions& options, EventLogs& logs)
-    : flow_(cluster_of(options).nodes), commits_(cluster_of(options).nodes) {
+SkippedWork::SkippedWork(const LoadOptions& load, EventLogs& logs)
+    : flow_(cluster_of(load).nodes), commits_(cluster_of(load).nodes) {
   logs.add(&flow_);
-  if (options.workload == Workload::kafka) logs.add(&commits_);
+  if (load.workload == Workload::kafka) logs.add(&commits_);
 }
 
 std::vector<Finding> SkippedWork::added_to(const std::vector<Finding>& known, const Engine& engine,
                                            const ConductLog& conduct) const {
   Findings findings;
   for (const Finding& finding : known) findings.add(finding);
-  const TestOptions& options = engine.options();
-  const std::vector<ClientCall> calls = client_calls_of(engine.history(), cluster_of(options));
+  const LoadOptions& load = engine.options().load;
+  const std::vector<ClientCall> calls = client_calls_of(engine.history(), cluster_of(load));
   const Outages outages = conduct.outages();
 
   // A partition cannot affect nodes that never use the links which it cuts.
@@ -32,17 +32,17 @@ std::vector<Finding> SkippedWork::added_to(const std::vector<Finding>& known, co
     return meets_faults && were_apart(conduct.faults(), engine.started_at() + call.invocation->time,
                                       engine.started_at() + call.completion->time);
   };
-  find_refused_operations(options.workload, calls, may_be_due_to_fault, findings);
+  find_refused_operations(load.workload, calls, may_be_due_to_fault, findings);
   commits_.add_to(findings);
 
   // A message under another name hides its sender.
   const bool are_senders_known = std::ranges::none_of(
       known, [](const Finding& finding) { return finding.conduct == Conduct::borrowed_name; });
   if (are_senders_known) {
-    if (has_transactions(options.workload)) {
-      find_ignored_writes(options, calls, flow_, outages.of_nodes, findings);
+    if (has_transactions(load.workload)) {
+      find_ignored_writes(load, calls, flow_, outages.of_nodes, findings);
     }
-    find_shared_state(options, engine.history(), calls, flow_, findings);
+    find_shared_state(load, engine.history(), calls, flow_, findings);
   }
   return findings.sorted();
 }

@@ -14,7 +14,7 @@ namespace bruit::workbench {
 class SkippedWork {
  public:
   // Adds its observers to `logs`, which must receive no event after this object is destroyed.
-  SkippedWork(const TestOptions& options, EventLogs& logs);
+  SkippedWork(const LoadOptions& load, EventLogs& logs);
   SkippedWork(const SkippedWork&) = delete;
   SkippedWork& operator=(const SkippedWork&) = delete;
 

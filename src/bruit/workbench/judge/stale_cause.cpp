@@ -82,8 +82,8 @@ class StaleCauseFinder {
  public:
   StaleCauseFinder(const Engine& engine, std::span<const ReceivedStaleReply> replies)
       : history_(engine.history()),
-        workload_(engine.options().workload),
-        calls_(client_calls_of(history_, cluster_of(engine.options()))),
+        workload_(engine.options().load.workload),
+        calls_(client_calls_of(history_, cluster_of(engine.options().load))),
         replies_(replies) {}
 
   std::optional<StaleBlame> of_history(const CheckResult& result) const {
@@ -412,7 +412,7 @@ std::vector<std::string> stale_cause_of(const Engine& engine, const CheckerResul
   if (!blame) return {};
   const ReceivedStaleReply& reply = *blame->reply;
   const SeqKvReply::Staleness& stale = reply.staleness;
-  const auto& names = engine.options().nodes;
+  const auto& names = engine.options().load.nodes;
   return {fmt::format("A stale reply of seq-kv caused the failure: {} {}.", names[reply.node],
                       blame->use),
           fmt::format("For key {}, seq-kv returned {} {}, although it had acknowledged {}'s write "

@@ -47,24 +47,23 @@ std::string_view type_of(const json::object& body) {
 
 }  // namespace
 
-std::string encode_request(const Request& request, const TestOptions& options, std::uint32_t node,
+std::string encode_request(const Request& request, const LoadOptions& load, std::uint32_t node,
                            std::string_view value) {
   switch (request.kind) {
     case Request::Kind::init: {
-      json::array ids(options.nodes.begin(), options.nodes.end());
+      json::array ids(load.nodes.begin(), load.nodes.end());
       return json::serialize(json::object{{"type", "init"},
-                                          {"node_id", options.nodes[node]},
+                                          {"node_id", load.nodes[node]},
                                           {"node_ids", std::move(ids)},
                                           {"msg_id", request.msg_id}});
     }
     case Request::Kind::topology: {
-      const auto lists =
-          neighbours(options.topology, static_cast<std::uint32_t>(options.nodes.size()));
+      const auto lists = neighbours(load.topology, static_cast<std::uint32_t>(load.nodes.size()));
       json::object topology;
       for (std::size_t i = 0; i < lists.size(); ++i) {
         json::array names;
-        for (const auto peer : lists[i]) names.emplace_back(options.nodes[peer]);
-        topology[options.nodes[i]] = std::move(names);
+        for (const auto peer : lists[i]) names.emplace_back(load.nodes[peer]);
+        topology[load.nodes[i]] = std::move(names);
       }
       return json::serialize(json::object{
           {"type", "topology"}, {"topology", std::move(topology)}, {"msg_id", request.msg_id}});

@@ -15,12 +15,12 @@
 #include "bruit/maelstrom/errors.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/packet.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 
 // The body of a request to `node`, without a newline. `value` is the JSON of a broadcast value.
-std::string encode_request(const Request& request, const TestOptions& options, std::uint32_t node,
+std::string encode_request(const Request& request, const LoadOptions& load, std::uint32_t node,
                            std::string_view value);
 
 // An answer that breaks the protocol: what was wrong, for people.

@@ -12,7 +12,7 @@
 #include "bruit/workbench/network/cuts.h"
 #include "bruit/workbench/network/link_table.h"
 #include "bruit/workbench/network/links.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 
@@ -63,15 +63,15 @@ struct Conditions {
   // These count when a message arrives,
   Cuts cuts;
   std::vector<Stall> stalls;
-  // and these when it is sent. The usual latency brings back TestOptions::latency_matrix too, if
-  // there is one.
+  // and these when it is sent. The usual latency brings back EnvironmentOptions::latency_matrix
+  // too, if there is one.
   LatencyModel latency;
   LinkTable<std::optional<LatencyModel>> link_latencies;
   double loss = 0;         // probability for each message
   double duplication = 0;  // the same
   SetReordering reordering;
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint64_t> link_rates;  // all above zero
-  std::uint32_t capacity = 0;                                                   // as in TestOptions
+  std::uint32_t capacity = 0;  // as in EnvironmentOptions
 };
 
 }  // namespace bruit::workbench

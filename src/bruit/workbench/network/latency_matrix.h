@@ -20,7 +20,7 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

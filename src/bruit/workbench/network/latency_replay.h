@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

@@ -22,16 +22,16 @@ Network::Network(const TestOptions& options, const Conditions& conditions, Event
     : conditions_(conditions),
       queue_(queue),
       observer_(observer),
-      model_(options.network),
-      usual_latency_{options.latency_distribution, options.latency},
-      regions_(options.regions),
-      region_latency_(options.region_latency),
+      model_(options.environment.network),
+      usual_latency_{options.environment.latency_distribution, options.environment.latency},
+      regions_(options.environment.regions),
+      region_latency_(options.environment.region_latency),
       latency_random_(options.seed, latency_stream),
       fault_random_(options.seed, fault_stream),
-      receivers_(options.nodes.size() + service_count),
-      matrix_(options.latency_matrix),
-      replay_(options.latency_replay),
-      down_(options.nodes.size()) {
+      receivers_(options.load.nodes.size() + service_count),
+      matrix_(options.environment.latency_matrix),
+      replay_(options.environment.latency_replay),
+      down_(options.load.nodes.size()) {
   // A small cluster never needs more.
   constexpr std::size_t slots_at_first = 64;
   slots_.reserve(slots_at_first);

@@ -48,7 +48,7 @@
 #include "bruit/workbench/network/net_stats.h"
 #include "bruit/workbench/network/packet.h"
 #include "bruit/workbench/network/shared_queue.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 
@@ -72,7 +72,8 @@ class Network {
   Network(const TestOptions& options, const Conditions& conditions, EventQueue& queue,
           NetworkObserver& observer);
 
-  // Sets time zero of TestOptions::latency_replay. Earlier messages count as sent at that time.
+  // Sets time zero of EnvironmentOptions::latency_replay. Earlier messages count as sent at that
+  // time.
   void begin_load(Time now) { load_began_ = now; }
 
   // Sends a packet and returns its id. Delivery happens from later calls of receive(), never within

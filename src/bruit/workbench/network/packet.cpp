@@ -31,10 +31,10 @@ JsonBody json_body(boost::json::object fields) {
   return body;
 }
 
-std::string name_of(Endpoint endpoint, const TestOptions& options) {
+std::string name_of(Endpoint endpoint, const LoadOptions& load) {
   if (endpoint.is_client()) return "c" + std::to_string(endpoint.index());
   if (endpoint.is_service()) return std::string(to_string(endpoint.service_name()));
-  return options.nodes[endpoint.index()];
+  return load.nodes[endpoint.index()];
 }
 
 }  // namespace bruit::workbench

@@ -12,7 +12,7 @@
 #include "bruit/core/message.h"
 #include "bruit/maelstrom/errors.h"
 #include "bruit/workbench/history/history.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 
@@ -23,7 +23,7 @@ inline constexpr std::uint32_t service_count = 4;
 std::string_view to_string(ServiceName service);
 std::optional<ServiceName> parse_service(std::string_view name);
 
-// Where a message comes from or goes to: a node (position in TestOptions::nodes), a client ("c0",
+// Where a message comes from or goes to: a node (position in LoadOptions::nodes), a client ("c0",
 // "c1", ... in the order in which they were opened), or a service.
 class Endpoint {
  public:
@@ -54,7 +54,7 @@ class Endpoint {
 };
 
 // "n1", "c7", "lin-kv".
-std::string name_of(Endpoint endpoint, const TestOptions& options);
+std::string name_of(Endpoint endpoint, const LoadOptions& load);
 
 // What a client asks, where a strategy of this process may have to answer: at start-up, and in the
 // broadcast workload. Other workloads ask in JSON. `msg_id` counts from 1 per client.

@@ -24,8 +24,8 @@ LibraryHost::LibraryHost(const TestOptions& options, HostContext& context,
       on_log_(std::move(on_log)),
       lines_(options, context),
       incarnations_(options.seed),
-      nodes_(options.nodes.size()) {
-  scatter(nodes_, options.seed, options.start_spread);
+      nodes_(options.load.nodes.size()) {
+  scatter(nodes_, options.seed, options.environment.start_spread);
   for (std::uint32_t i = 0; i < nodes_.size(); ++i) begin(i);
 }
 
@@ -87,7 +87,7 @@ void LibraryHost::collect(std::uint32_t node, Time now) {
     const std::size_t end = rest.find('\n');
     if (const auto wrong = lines_.read(node, rest.substr(0, end), now)) {
       context_.fail(
-          {fmt::format("node {} {}{}", options_.nodes[node], *wrong, last_words(node)), node});
+          {fmt::format("node {} {}{}", options_.load.nodes[node], *wrong, last_words(node)), node});
       return;
     }
     rest.remove_prefix(end + 1);

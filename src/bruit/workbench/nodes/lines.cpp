@@ -17,9 +17,10 @@ namespace bruit::workbench {
 Lines::Lines(const TestOptions& options, HostContext& context)
     : options_(options),
       context_(context),
-      inputs_(options.nodes.size()),
-      swaps_(options.nodes.size()) {
-  for (std::uint32_t i = 0; i < options_.nodes.size(); ++i) index_of_[options_.nodes[i]] = i;
+      inputs_(options.load.nodes.size()),
+      swaps_(options.load.nodes.size()) {
+  for (std::uint32_t i = 0; i < options_.load.nodes.size(); ++i)
+    index_of_[options_.load.nodes[i]] = i;
 }
 
 void Lines::append_name(Endpoint endpoint, std::string& out) const {
@@ -29,7 +30,7 @@ void Lines::append_name(Endpoint endpoint, std::string& out) const {
     out.append(number.data(), number.size());
   } else {
     out += endpoint.is_service() ? std::string_view(to_string(endpoint.service_name()))
-                                 : std::string_view(options_.nodes[endpoint.index()]);
+                                 : std::string_view(options_.load.nodes[endpoint.index()]);
   }
 }
 
@@ -65,7 +66,7 @@ void Lines::write(const Packet& packet, std::uint32_t node, std::string& out) {
     out += body->text;
   } else if (const auto* request = std::get_if<Request>(&packet.payload)) {
     const bool has_value = request->kind == Request::Kind::broadcast;
-    out += encode_request(*request, options_, node,
+    out += encode_request(*request, options_.load, node,
                           has_value ? context_.text_of(request->element) : std::string_view{});
   }
   out += "}\n";
@@ -115,7 +116,7 @@ std::optional<std::int64_t> replied_msg_id(const maelstrom::Message& message) {
 std::string Lines::find_swap(std::uint32_t node, Endpoint source,
                              const maelstrom::Message& message) {
   const auto id = replied_msg_id(message);
-  if (!id || message.dest != options_.nodes[node]) return {};
+  if (!id || message.dest != options_.load.nodes[node]) return {};
   const auto request = inputs_[node].find_request(source, *id);
   if (!request) return {};
   std::string swap = fmt::format(
@@ -128,7 +129,7 @@ std::string Lines::find_swap(std::uint32_t node, Endpoint source,
 
 std::optional<std::string> Lines::read(std::uint32_t node, std::string_view line, Time now) {
   auto parsed = reader_.read(line);
-  if (std::holds_alternative<maelstrom::ParseError>(parsed) && !options_.strict) {
+  if (std::holds_alternative<maelstrom::ParseError>(parsed) && !options_.policy.strict) {
     auto as_maelstrom = reader_.read(tightened(line));
     if (std::holds_alternative<maelstrom::Message>(as_maelstrom)) {
       context_.lapse(node, Lapse::loose_json,
@@ -143,7 +144,7 @@ std::optional<std::string> Lines::read(std::uint32_t node, std::string_view line
         "printed a line that is not a message: {}\n  the line: {}\n  expected: "
         R"({{"src": "{}", "dest": "<node or client>", "body": {{"type": ...}}}}, on one line)"
         "\n  Print only messages on stdout, and write logs to stderr",
-        why, excerpt(line), options_.nodes[node]);
+        why, excerpt(line), options_.load.nodes[node]);
   }
   auto& message = std::get<maelstrom::Message>(parsed);
   const auto source = find(message.src);
@@ -152,10 +153,10 @@ std::optional<std::string> Lines::read(std::uint32_t node, std::string_view line
   // The test cannot begin, and a node that replies to its own reply would never stop.
   const auto* const type = message.body.if_contains("type");
   const bool is_lost_init = !swap.empty() && type != nullptr && *type == "init_ok";
-  if (!source || is_lost_init || (options_.strict && !under_its_name)) {
+  if (!source || is_lost_init || (options_.policy.strict && !under_its_name)) {
     return fmt::format(
         "sent a message from \"{}\"{}; expected its own name \"{}\" as src\n  the line: {}",
-        excerpt(message.src), source ? "" : ", which does not exist", options_.nodes[node],
+        excerpt(message.src), source ? "" : ", which does not exist", options_.load.nodes[node],
         excerpt(line));
   }
   const auto destination = find(message.dest);
@@ -163,11 +164,11 @@ std::optional<std::string> Lines::read(std::uint32_t node, std::string_view line
     return fmt::format(
         "sent a message to \"{}\", which does not exist; expected a client that has sent a "
         "request, a node ({}) or a service (lin-kv, seq-kv, lww-kv, lin-tso)\n  the line: {}",
-        excerpt(message.dest), enumerate(options_.nodes), excerpt(line));
+        excerpt(message.dest), enumerate(options_.load.nodes), excerpt(line));
   }
   // Maelstrom carries bodies as they are, and asks of a sender's name only that somebody has it.
   if (const auto breach = maelstrom::find_breach(message.body)) {
-    if (options_.strict) {
+    if (options_.policy.strict) {
       return fmt::format("sent a message that violates the protocol: {}\n  the line: {}",
                          breach->text, excerpt(line));
     }
@@ -178,8 +179,8 @@ std::optional<std::string> Lines::read(std::uint32_t node, std::string_view line
     context_.lapse(node, Lapse::borrowed_name,
                    !swap.empty() ? fmt::format("{} and printed {}", swap, excerpt(line))
                                  : fmt::format("as \"{}\", where \"{}\" was expected{}: {}",
-                                               excerpt(message.src), options_.nodes[node],
-                                               message.dest == options_.nodes[node]
+                                               excerpt(message.src), options_.load.nodes[node],
+                                               message.dest == options_.load.nodes[node]
                                                    ? " (src and dest are probably swapped)"
                                                    : "",
                                                excerpt(line)),

@@ -15,7 +15,7 @@
 #include "bruit/maelstrom/codec.h"
 #include "bruit/workbench/nodes/host.h"
 #include "bruit/workbench/nodes/recent_input.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

@@ -77,12 +77,12 @@ bool Application::needs_test_without_services() const {
 }
 
 std::vector<ServiceHost> service_hosts_of(const TestOptions& options) {
-  if (options.application) return options.application->hosts;
+  if (options.environment.application) return options.environment.application->hosts;
   std::vector<ServiceHost> hosts;
-  if (options.server.empty()) return hosts;
-  hosts.reserve(options.nodes.size());
-  for (const std::string& node : options.nodes) {
-    hosts.push_back({.name = node, .service = "n", .command = options.server});
+  if (options.environment.server.empty()) return hosts;
+  hosts.reserve(options.load.nodes.size());
+  for (const std::string& node : options.load.nodes) {
+    hosts.push_back({.name = node, .service = "n", .command = options.environment.server});
   }
   return hosts;
 }

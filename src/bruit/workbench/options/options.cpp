@@ -24,18 +24,6 @@ std::optional<E> value_of(const std::array<std::pair<E, std::string_view>, N>& n
   return std::nullopt;
 }
 
-constexpr std::array<std::pair<Workload, std::string_view>, 10> workload_names{
-    {{Workload::broadcast, "broadcast"},
-     {Workload::echo, "echo"},
-     {Workload::unique_ids, "unique-ids"},
-     {Workload::g_set, "g-set"},
-     {Workload::g_counter, "g-counter"},
-     {Workload::pn_counter, "pn-counter"},
-     {Workload::lin_kv, "lin-kv"},
-     {Workload::kafka, "kafka"},
-     {Workload::txn_list_append, "txn-list-append"},
-     {Workload::txn_rw_register, "txn-rw-register"}}};
-
 constexpr std::array<std::pair<LatencyDistribution, std::string_view>, 3> distribution_names{
     {{LatencyDistribution::constant, "constant"},
      {LatencyDistribution::uniform, "uniform"},
@@ -85,22 +73,11 @@ void add_grid(std::vector<std::vector<std::uint32_t>>& result) {
 
 }  // namespace
 
-std::string_view to_string(Workload w) {
-  return w == Workload::application ? "application" : name_of(workload_names, w);
-}
 std::string_view to_string(LatencyDistribution d) { return name_of(distribution_names, d); }
 std::string_view to_string(Topology t) { return name_of(topology_names, t); }
 std::string_view to_string(NetworkModel m) { return name_of(model_names, m); }
 std::string_view to_string(PartitionShape s) { return name_of(shape_names, s); }
 
-std::optional<Workload> parse_workload(std::string_view name) {
-  return value_of(workload_names, name);
-}
-std::vector<std::string> workload_list() {
-  std::vector<std::string> names;
-  for (const auto& [workload, name] : workload_names) names.emplace_back(name);
-  return names;
-}
 std::optional<LatencyDistribution> parse_latency_distribution(std::string_view name) {
   return value_of(distribution_names, name);
 }

@@ -24,7 +24,7 @@ std::vector<NamedOperation> operations_of_old_run(const RunRecord& record) {
   const auto cluster = cluster_of_run(record);
   if (!workload || !cluster) return {};
   std::string models = edn_text(record.results.at("consistency-models"));
-  if (models.empty()) models = TestOptions().consistency_models;
+  if (models.empty()) models = PolicyOptions().consistency_models;
   try {
     const CheckResult result = check_history(*workload, record.history, models);
     std::vector<Citation> cited = result.example.entries();

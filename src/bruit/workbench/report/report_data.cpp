@@ -10,13 +10,13 @@
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/history/edn_json.h"
-#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/report/diagnosis_data.h"
 #include "bruit/workbench/report/failure_data.h"
 #include "bruit/workbench/report/fault_bands.h"
 #include "bruit/workbench/report/json_object.h"
 #include "bruit/workbench/report/network_data.h"
 #include "bruit/workbench/report/server_data.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::report {
 namespace {

@@ -14,8 +14,8 @@ namespace bruit::workbench {
 
 bool needs_check_control(const TestOptions& options, const ApplicationRecord& record) {
   return record.checks.size() > 1 && record.checks.back().has_passed &&
-         !options.application->flags.checks_without_services &&
-         std::ranges::count(options.fails_on, finding_kinds::check_repeated) == 0;
+         !options.environment.application->flags.checks_without_services &&
+         std::ranges::count(options.policy.fails_on, finding_kinds::check_repeated) == 0;
 }
 
 std::optional<CommandRun> run_check_control(TestOptions options, const ApplicationRecord& record,
@@ -23,12 +23,12 @@ std::optional<CommandRun> run_check_control(TestOptions options, const Applicati
                                             const std::filesystem::path& folder,
                                             const std::function<void(const Progress&)>& on_progress,
                                             const std::atomic<bool>* stop) {
-  auto delayed = std::make_shared<Application>(*options.application);
+  auto delayed = std::make_shared<Application>(*options.environment.application);
   delayed->flags.check_at = record.checks.back().began.time_since_epoch();
   delayed->check_attempts = record.checks.size() - 1;
   delayed->check_waits.resize(delayed->check_attempts);
-  options.application = std::move(delayed);
-  options.log_stderr = false;
+  options.environment.application = std::move(delayed);
+  options.environment.log_stderr = false;
   const std::filesystem::path logs = folder / "node-logs";
   std::filesystem::create_directories(logs);
   ConductLog conduct(options);

@@ -65,8 +65,9 @@ class Conclusion {
     CheckerResults checked = check_run(engine_);
     if (simulated != nullptr) find_dead(checked.workload.set_full, simulated->checker);
     const std::vector<Finding> conduct = find_conduct(checked);
-    Policy policy = policy_of(options);
-    policy.is_complete = options.complete && (simulated == nullptr || !simulated->runs_strategy);
+    Policy policy = policy_of(options.policy);
+    policy.is_complete =
+        options.policy.complete && (simulated == nullptr || !simulated->runs_strategy);
     if (policy.is_complete) complete_check(engine_, conduct, checked.workload);
     const std::optional<VirtualTimeReport>& virtual_time = run.timing.virtual_time;
     observe(virtual_time);
@@ -80,7 +81,7 @@ class Conclusion {
       evidence.stale_cause = stale_cause_of(engine_, checked, programs_->stale.replies());
     }
     std::optional<ApplicationEvidence> application;
-    if (options.application) {
+    if (options.environment.application) {
       application.emplace(
           ApplicationEvidence{*virtual_time->application, *programs_->fault_story, record_.seen});
       evidence.application = &*application;
@@ -89,7 +90,7 @@ class Conclusion {
     record_.verdict = judge(evidence, policy);
     if (virtual_time && record_.verdict.validity() == Validity::invalid) {
       // A correct program loses unsynced writes too, so these are shown only beside a violation.
-      add_disk_events(virtual_time->disk_events, engine_.options().nodes, record_.verdict);
+      add_disk_events(virtual_time->disk_events, engine_.options().load.nodes, record_.verdict);
     }
     run.verdict = with_story(record_.verdict);
     record_.seen.completed_operations = checked.stats.all.total();
@@ -108,10 +109,12 @@ class Conclusion {
   }
 
   // The observers of programs would miss what nodes tell each other through sockets.
-  bool sees_all_messages() const { return programs_ != nullptr && !engine_.options().sockets; }
+  bool sees_all_messages() const {
+    return programs_ != nullptr && !engine_.options().environment.sockets;
+  }
 
   std::vector<Finding> find_conduct(const CheckerResults& checked) const {
-    if (engine_.options().application) return {};  // It speaks no protocol.
+    if (engine_.options().environment.application) return {};  // It speaks no protocol.
     std::vector<Finding> findings = findings_of(engine_, conduct_);
     if (sees_all_messages() && !engine_.early_end() &&
         checked.stats.validity() == Validity::valid &&
@@ -123,7 +126,7 @@ class Conclusion {
 
   void observe(const std::optional<VirtualTimeReport>& virtual_time) {
     // The output of an application's load is full of tracebacks that faults have rightly caused.
-    if (programs_ != nullptr && !engine_.options().application) {
+    if (programs_ != nullptr && !engine_.options().environment.application) {
       observe_tracebacks(programs_->tracebacks);
       if (auto cause = programs_->growth.finding(engine_)) {
         observations_.push_back(*std::move(cause));
@@ -144,7 +147,7 @@ class Conclusion {
     const auto& early_end = engine_.early_end();
     // The report of a crash quotes the end of that node's log.
     if (!first || (early_end && early_end->node == first->node && tracebacks.count() == 1)) return;
-    const auto& nodes = engine_.options().nodes;
+    const auto& nodes = engine_.options().load.nodes;
     observations_.push_back({.kind = std::string(finding_kinds::traceback),
                              .text = {tracebacks.describe(nodes)},
                              .node = nodes[first->node],
@@ -156,13 +159,13 @@ class Conclusion {
     extra.set("seed", options.seed);
     extra.set(
         "test",
-        Edn::map({{"node-count", options.nodes.size()},
-                  {"rate", options.rate},
-                  {"time-limit", std::chrono::duration<double>(options.time_limit).count()}}));
+        Edn::map({{"node-count", options.load.nodes.size()},
+                  {"rate", options.load.rate},
+                  {"time-limit", std::chrono::duration<double>(options.load.time_limit).count()}}));
     if (!recording_.name.empty()) extra.set("name", recording_.name);
     if (!recording_.challenge.empty()) extra.set("challenge", recording_.challenge);
-    if (has_transactions(options.workload)) {
-      extra.set("consistency-models", options.consistency_models);
+    if (has_transactions(options.load.workload)) {
+      extra.set("consistency-models", options.policy.consistency_models);
     }
   }
 
@@ -170,9 +173,9 @@ class Conclusion {
   void add_sections(EdnMap& extra, const Verdict& verdict, std::span<const Finding> conduct) const {
     const TestOptions& options = engine_.options();
     if (!conduct.empty()) {
-      Edn warnings = to_edn(conduct, options.nodes, options.strict);
+      Edn warnings = to_edn(conduct, options.load.nodes, options.policy.strict);
       if (std::ranges::any_of(conduct, [&](const Finding& each) {
-            return std::ranges::count(options.fails_on, to_string(each.conduct)) > 0;
+            return std::ranges::count(options.policy.fails_on, to_string(each.conduct)) > 0;
           })) {
         warnings.get_if<EdnMap>()->set("valid?", false);
       }
@@ -188,7 +191,7 @@ class Conclusion {
       }
     }
     const Verdict::Finding* const empty_read = verdict.find(finding_kinds::empty_read);
-    if (!options.server.empty() && empty_read != nullptr &&
+    if (!options.environment.server.empty() && empty_read != nullptr &&
         empty_read->severity == Severity::violation) {
       extra.set("servers", Edn::map({{"valid?", false}, {"why", empty_read->text.front()}}));
     }

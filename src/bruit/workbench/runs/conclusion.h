@@ -58,13 +58,13 @@ struct Simulated {
 // What is observed only in tests of programs.
 struct ProgramObservers {
   ProgramObservers(const TestOptions& options, const Store& store, EventLogs& logs)
-      : skipped_work(options, logs),
-        tracebacks(options.nodes.size()),
-        timed_log(options.nodes, store.folder()) {
+      : skipped_work(options.load, logs),
+        tracebacks(options.load.nodes.size()),
+        timed_log(options.load.nodes, store.folder()) {
     logs.add(&stale);
     logs.add(&tracebacks);
     logs.add(&growth);
-    if (options.application) logs.add(&fault_story.emplace(options));
+    if (options.environment.application) logs.add(&fault_story.emplace(options));
   }
 
   SkippedWork skipped_work;

@@ -78,7 +78,7 @@ void EndlessRetries::on_reply(const RequestId& request) {
 bool EndlessRetries::persists(const Arrivals& arrivals) const {
   constexpr int latencies = 20;
   return arrivals.last - arrivals.first >=
-         std::chrono::seconds(2) + latencies * engine_.options().latency;
+         std::chrono::seconds(2) + latencies * engine_.options().environment.latency;
 }
 
 std::optional<Verdict::Finding> EndlessRetries::finding() const {
@@ -92,7 +92,7 @@ std::optional<Verdict::Finding> EndlessRetries::finding() const {
     const std::string& type = std::get<std::string>(series);
     const bool has_many_bodies = std::ranges::count_if(bodies, [&](const auto& body) {
                                    return persists(body.second);
-                                 }) > std::ssize(engine_.options().nodes);
+                                 }) > std::ssize(engine_.options().load.nodes);
     for (const auto& [hash, arrivals] : bodies) {
       const bool has_id = !arrivals.id.empty();
       const bool keeps_id = has_id && arrivals.keeps_id && numbered_types_.contains(type);

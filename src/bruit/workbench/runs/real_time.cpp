@@ -76,10 +76,10 @@ class FormerSignals {
 
 // One real-time run.
 //
-// With TestOptions::skip_waiting its clock stands still while nodes do something and none of them
-// counts on time. When all wait for input, it goes on to the next event. Then one node gets what is
-// for it, and the next one not before all wait again: so it does not depend on the machine who
-// answers first.
+// With EnvironmentOptions::skip_waiting its clock stands still while nodes do something and none of
+// them counts on time. When all wait for input, it goes on to the next event. Then one node gets
+// what is for it, and the next one not before all wait again: so it does not depend on the machine
+// who answers first.
 class RealTimeRun {
  public:
   RealTimeRun(Engine& engine, const ConductLog& conduct, const Program& program,
@@ -134,7 +134,7 @@ class RealTimeRun {
     }
     timing.ended = wall_time(now());
     account_real_time();
-    if (engine_.options().skip_waiting) timing.skipping = skip_report_;
+    if (engine_.options().environment.skip_waiting) timing.skipping = skip_report_;
     return timing;
   }
 
@@ -305,8 +305,8 @@ class RealTimeRun {
   std::optional<steady_clock::time_point> looks_at_;
   steady_clock::duration look_interval_ = short_look_interval;
   Duration skipped_{};
-  const bool skips_ = engine_.options().skip_waiting && platform::can_observe_waiting();
-  SkipReport skip_report_{engine_.options().nodes, skips_};
+  const bool skips_ = engine_.options().environment.skip_waiting && platform::can_observe_waiting();
+  SkipReport skip_report_{engine_.options().load.nodes, skips_};
   ClusterWaitState seen_;
   Time accounted_until_{};
   std::optional<Time> first_operation_;

@@ -23,8 +23,8 @@ struct RunTiming {
   std::optional<WallTime> first_operation;  // time zero of the history
   std::optional<WallTime> last_operation;   // its completion
   WallTime ended;                           // all processes have gone
-  std::optional<SkipReport> skipping;       // with TestOptions::skip_waiting
-  std::optional<VirtualTimeReport> virtual_time;  // with TestOptions::virtual_time
+  std::optional<SkipReport> skipping;       // with EnvironmentOptions::skip_waiting
+  std::optional<VirtualTimeReport> virtual_time;  // with EnvironmentOptions::virtual_time
 };
 
 // Runs the engine to its end with node processes. SIGINT, SIGTERM and SIGHUP end the load early;

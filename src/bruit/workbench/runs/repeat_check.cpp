@@ -68,10 +68,10 @@ std::string describe_differences(const TestOptions& options, const std::filesyst
   const std::optional<LineDifference> message = first_difference(one, other, "messages.log");
   if (message && (!earliest || message->time() < earliest->time())) earliest = message;
   std::string text = earliest ? describe_difference(*earliest) : "";
-  if (earliest && earliest->file == "packets.log" && !options.keeps_payloads) {
+  if (earliest && earliest->file == "packets.log" && !options.environment.keeps_payloads) {
     text += "\n    To see the bytes of these packets, add --keep-payloads.";
   }
-  for (const std::string& node : options.nodes) {
+  for (const std::string& node : options.load.nodes) {
     for (const char* const ending : {".server.log", ".log"}) {
       if (const auto lines = first_difference(one, other, "node-logs/" + node + ending)) {
         return text + describe_difference(*lines);
@@ -89,9 +89,10 @@ RepeatCheck::RepeatCheck(const TestOptions& options, const std::filesystem::path
 void RepeatCheck::on_sent(const Packet& packet) {
   const auto* const body = std::get_if<JsonBody>(&packet.payload);
   if (body == nullptr || !packet.source.is_node() || !messages_) return;
-  messages_->write_line(fmt::format(
-      "{:.6f} {} > {} {}", seconds_of(packet.sent_at.time_since_epoch()),
-      name_of(packet.source, options_), name_of(packet.destination, options_), body->text));
+  messages_->write_line(fmt::format("{:.6f} {} > {} {}",
+                                    seconds_of(packet.sent_at.time_since_epoch()),
+                                    name_of(packet.source, options_.load),
+                                    name_of(packet.destination, options_.load), body->text));
 }
 
 std::optional<std::string> RepeatCheck::run_again(
@@ -100,11 +101,11 @@ std::optional<std::string> RepeatCheck::run_again(
   const std::filesystem::path folder = folder_ / "second-run";
   std::filesystem::create_directories(folder / "node-logs");
   TestOptions options = options_;
-  options.log_stderr = false;
-  if (options.application) {
-    auto cold = std::make_shared<Application>(*options.application);
+  options.environment.log_stderr = false;
+  if (options.environment.application) {
+    auto cold = std::make_shared<Application>(*options.environment.application);
     cold->cache.warm_starts.clear();
-    options.application = std::move(cold);
+    options.environment.application = std::move(cold);
   }
   RepeatCheck messages(options, folder);
   ConductLog conduct(options);

@@ -56,7 +56,7 @@ std::optional<UncheckedCrash> find_unchecked_crash(const Engine& engine) {
 std::optional<Verdict::Finding> observe_servers(const Engine& engine,
                                                 const std::optional<VirtualTimeReport>& report) {
   const TestOptions& options = engine.options();
-  if (options.server.empty() || engine.early_end() || !report) return {};
+  if (options.environment.server.empty() || engine.early_end() || !report) return {};
   const auto finding = [](Severity severity, Sentences text) {
     return Verdict::Finding{.kind = std::string(finding_kinds::silent_servers),
                             .severity = severity,
@@ -77,13 +77,13 @@ std::optional<Verdict::Finding> observe_servers(const Engine& engine,
          advice("--time-limit")});
   }
   const auto successes = successes_by_node(
-      std::span(engine.history().ops).subspan(from.value_or(0)), cluster_of(options));
+      std::span(engine.history().ops).subspan(from.value_or(0)), cluster_of(options.load));
   std::vector<std::string> silent;
   std::string last_words;
   for (const auto& [node, has_success] : successes) {
     if (has_success) continue;
     if (silent.empty()) last_words = report->server_words[node];
-    silent.push_back(options.nodes[node]);
+    silent.push_back(options.load.nodes[node]);
   }
   if (silent.empty()) return {};
   if (from && silent.size() == successes.size()) {

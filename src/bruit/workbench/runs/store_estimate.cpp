@@ -10,11 +10,12 @@ namespace bruit::workbench {
 namespace {
 
 double expected_operation_count(const TestOptions& options) {
-  if (options.scenario != nullptr && options.scenario->operations) {
-    return static_cast<double>(options.scenario->operations->size());
+  if (options.faults.scenario != nullptr && options.faults.scenario->operations) {
+    return static_cast<double>(options.faults.scenario->operations->size());
   }
-  if (!options.only_operations.empty()) return static_cast<double>(options.only_operations.size());
-  return options.rate * seconds_of(options.time_limit);
+  if (!options.load.only_operations.empty())
+    return static_cast<double>(options.load.only_operations.size());
+  return options.load.rate * seconds_of(options.load.time_limit);
 }
 
 }  // namespace
@@ -27,12 +28,12 @@ StoreEstimate estimate_store_size(const TestOptions& options) {
   const double operations = expected_operation_count(options);
   StoreEstimate estimate{.history_bytes = history_bytes_per_operation * operations,
                          .trace_bytes = trace_bytes_per_operation * operations,
-                         .is_quadratic = options.workload == Workload::broadcast ||
-                                         options.workload == Workload::g_set};
+                         .is_quadratic = options.load.workload == Workload::broadcast ||
+                                         options.load.workload == Workload::g_set};
   if (!estimate.is_quadratic) return estimate;
   // Half of the operations add a value. The others return half of all values on average.
   const double values = operations / 2;
-  const double values_read = values * (values / 2 + options.concurrency);
+  const double values_read = values * (values / 2 + options.load.concurrency);
   const double digits = std::ceil(std::log10(std::max(values, 10.0)));
   estimate.history_bytes += 2 * values_read * (digits + 1);
   estimate.trace_bytes += trace_bytes_per_value * values_read;

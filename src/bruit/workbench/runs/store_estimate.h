@@ -1,7 +1,7 @@
 // Estimates how much a test writes to the store, before it runs.
 #pragma once
 
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

@@ -98,7 +98,7 @@ std::optional<TestRecord> read_stored_test(const fs::path& run, const HuntCase& 
   if (is_probe) clients.reading_nodes = reading_nodes_in(history, test);
   if (!is_invalid) return record;
   clients.timeouts = timeouts_in(history);
-  if (!test.scenario.operations) clients.load = load_of(history, options_of(test));
+  if (!test.scenario.operations) clients.load = load_of(history, options_of(test).load);
   return record;
 }
 

@@ -30,8 +30,9 @@ void StormGuard::on_sent(const Packet& packet) {
   if (most.count < notice_min || most.count < notice_per_operation * operations) return;
   if (on_storm_) std::exchange(on_storm_, {})(most, operations);
 
-  if (!engine_.options().virtual_time || received_ < allowance || engine_.early_end()) return;
-  const std::uint64_t nodes = engine_.options().nodes.size();
+  if (!engine_.options().environment.virtual_time || received_ < allowance || engine_.early_end())
+    return;
+  const std::uint64_t nodes = engine_.options().load.nodes.size();
   const std::uint64_t per_operation = ConductLog::storm_per_operation_and_node * nodes * nodes;
   const bool grows_exponentially = growth_.finding(engine_).has_value();
   if (!grows_exponentially && received_ < allowance + per_operation * operations) return;

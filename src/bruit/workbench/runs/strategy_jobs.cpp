@@ -30,7 +30,7 @@ std::optional<TestJobs::Done> StrategyJobs::wait(std::chrono::milliseconds timeo
 std::vector<std::string> StrategyJobs::command(const HuntCase& test,
                                                const std::filesystem::path& schedule) const {
   HuntCase whole = test;
-  whole.recovery = options_for(test).test.recovery;
+  whole.recovery = options_for(test).test.load.recovery;
   std::vector<std::string> words{"test"};
   for (const auto& more : {flags_of(whole), flags_, {"--schedule", schedule.string()}}) {
     words.insert(words.end(), more.begin(), more.end());
@@ -42,20 +42,21 @@ std::vector<std::string> StrategyJobs::command(const HuntCase& test,
 SimulationOptions StrategyJobs::options_for(const HuntCase& test) const {
   SimulationOptions options = nodes_;
   options.test = options_of(test);
-  options.test.journal_sync = nodes_.test.journal_sync;
-  options.test.consistency_models = nodes_.test.consistency_models;
-  options.test.strict = nodes_.test.strict;
-  for (const std::string& kind : nodes_.test.fails_on) {
-    if (std::ranges::count(options.test.fails_on, kind) == 0) options.test.fails_on.push_back(kind);
+  options.test.environment.journal_sync = nodes_.test.environment.journal_sync;
+  options.test.policy.consistency_models = nodes_.test.policy.consistency_models;
+  options.test.policy.strict = nodes_.test.policy.strict;
+  for (const std::string& kind : nodes_.test.policy.fails_on) {
+    if (std::ranges::count(options.test.policy.fails_on, kind) == 0)
+      options.test.policy.fails_on.push_back(kind);
   }
-  options.test.recovery = std::max(test.recovery, recovery_needed(options));
+  options.test.load.recovery = std::max(test.recovery, recovery_needed(options));
   return options;
 }
 
 TestJobs::Done StrategyJobs::run(const HuntCase& test, std::uint64_t ticket) const {
   const SimulationOptions options = options_for(test);
-  FateLog fates(options.test.nodes.size());
-  LoadLog load(options.test);
+  FateLog fates(options.test.load.nodes.size());
+  LoadLog load(options.test.load);
   EventLogs logs;
   logs.add(&fates);
   if (!test.scenario.operations) logs.add(&load);

@@ -27,7 +27,7 @@ namespace {
 
 // Nothing if no flag asks for it.
 std::unique_ptr<EventLog> packet_printer(const TestOptions& options) {
-  if (!options.log_net_send && !options.log_net_recv) return nullptr;
+  if (!options.environment.log_net_send && !options.environment.log_net_recv) return nullptr;
   return std::make_unique<PacketPrinter>(options);
 }
 
@@ -41,7 +41,7 @@ std::vector<std::string> texts_of(const InvariantReport& report) {
 }
 
 // {"gossip" {:sent 24 :cut 2}, ..}
-Edn to_edn(const MessageFates& fates) {
+Edn edn_of_fates(const MessageFates& fates) {
   EdnMap types;
   for (const auto& [type, count] : fates) {
     EdnMap counts;
@@ -54,13 +54,13 @@ Edn to_edn(const MessageFates& fates) {
   return types;
 }
 
-Edn to_edn(const LinkEffects& effects) {
+Edn edn_of_effects(const LinkEffects& effects) {
   EdnMap counts;
   for (const auto& [name, count] : LinkEffects::fields()) counts.set(name, effects.*count);
   return counts;
 }
 
-Edn to_edn(const InvariantReport& report) {
+Edn edn_of_invariants(const InvariantReport& report) {
   EdnVector told;
   for (std::string& text : texts_of(report)) told.items.push_back(std::move(text));
   return Edn::map({{"valid?", report.total() == 0},
@@ -76,7 +76,7 @@ TestRun run_test(const TestOptions& options, const Program& program,
                  const std::function<void(const Progress&)>& on_progress,
                  const std::atomic<bool>* stop, const Recording& recording) {
   const Store store =
-      Store::create(root, to_string(options.workload), std::chrono::system_clock::now());
+      Store::create(root, to_string(options.load.workload), std::chrono::system_clock::now());
   const auto printer = packet_printer(options);
   ConductLog conduct(options);
   EventLogs logs;
@@ -85,7 +85,7 @@ TestRun run_test(const TestOptions& options, const Program& program,
   if (recording.trace) logs.add(trace.emplace(store, engine.options()).log());
   logs.add(printer.get());
   logs.add(&conduct);
-  FateLog fates(options.nodes.size());
+  FateLog fates(options.load.nodes.size());
   logs.add(&fates);
   ProgramObservers observers(options, store, logs);
   if (recording.trace) logs.add(&observers.timed_log);
@@ -94,18 +94,19 @@ TestRun run_test(const TestOptions& options, const Program& program,
   EndlessRetries retries(engine);
   logs.add(&retries);
   TraceHash hash;
-  if (options.virtual_time) logs.add(&hash);
+  if (options.environment.virtual_time) logs.add(&hash);
   std::optional<RepeatCheck> repeat;
-  if (options.check_repeat) logs.add(&repeat.emplace(options, store.folder()));
+  if (options.environment.check_repeat) logs.add(&repeat.emplace(options, store.folder()));
   TestRun run;
-  const auto run_nodes = options.virtual_time ? run_sandboxes : run_processes;
+  const auto run_nodes = options.environment.virtual_time ? run_sandboxes : run_processes;
   run.timing = run_nodes(engine, conduct, program, store.folder() / "node-logs", on_progress, stop);
   Observed observed{.engine = engine, .conduct = conduct, .programs = &observers};
   observed.endless_retries = retries.finding();
   EdnMap extra;
-  extra.set("program", options.application ? options.application->file : program.command());
-  if (!options.server.empty()) extra.set("server", options.server);
-  extra.set("virtual-time?", options.virtual_time);
+  extra.set("program", options.environment.application ? options.environment.application->file
+                                                       : program.command());
+  if (!options.environment.server.empty()) extra.set("server", options.environment.server);
+  extra.set("virtual-time?", options.environment.virtual_time);
   if (run.timing.virtual_time) {
     VirtualTimeReport& report = *run.timing.virtual_time;
     report.set_trace_hash(hash.value());
@@ -118,18 +119,19 @@ TestRun run_test(const TestOptions& options, const Program& program,
     }
     report.add_to(extra);
     observed.record = {.seen = std::exchange(report.seen, {}), .repeatability = report.repeatability()};
-    if (options.date) extra.set("date", format_date(*options.date));
+    if (options.environment.date) extra.set("date", format_date(*options.environment.date));
   } else {
     extra.set("repeatable?", false);
   }
   if (Edn times = conduct.answer_times(); times != Edn()) {
     extra.set("answer-times", std::move(times));
   }
-  if (!fates.fates().empty()) extra.set("message-types", to_edn(fates.fates()));
+  if (!fates.fates().empty()) extra.set("message-types", edn_of_fates(fates.fates()));
   Observations& seen = observed.record.seen;
   seen.fates = fates.fates();
   seen.link_effects.add(fates.link_effects());
-  if (!engine.scenario().faults.empty()) extra.set("link-effects", to_edn(seen.link_effects));
+  if (!engine.scenario().faults.empty())
+    extra.set("link-effects", edn_of_effects(seen.link_effects));
   if (run.timing.skipping) {
     run.timing.skipping->add_to(extra);
     seen.waited_for_timers = run.timing.skipping->waited_for_timers();
@@ -143,7 +145,7 @@ TestRun run_simulated_test(const SimulationOptions& simulation, const std::files
                            const std::atomic<bool>* stop, const Recording& recording) {
   const TestOptions& options = simulation.test;
   const Store store =
-      Store::create(root, to_string(options.workload), std::chrono::system_clock::now());
+      Store::create(root, to_string(options.load.workload), std::chrono::system_clock::now());
   const auto printer = packet_printer(options);
   TraceHash hash;
   ConductLog conduct(options);
@@ -175,7 +177,7 @@ TestRun run_simulated_test(const SimulationOptions& simulation, const std::files
     extra.set("strategy", std::string(core::to_string(simulation.strategy.kind)));
   }
   extra.set("trace-hash", fmt::format("{:016x}", simulated.trace_hash));
-  extra.set("invariants", to_edn(simulated.invariants));
+  extra.set("invariants", edn_of_invariants(simulated.invariants));
   conclude_test(run, {.engine = engine, .conduct = conduct, .simulated = &simulated},
                 std::move(extra), store, recording, trace);
   return run;

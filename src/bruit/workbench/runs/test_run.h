@@ -13,7 +13,7 @@
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/judge/headline.h"
 #include "bruit/workbench/nodes/processes/child_process.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/record/verdict.h"
 #include "bruit/workbench/runs/real_time.h"
 #include "bruit/workbench/runs/storm_guard.h"

@@ -17,8 +17,6 @@ constexpr std::array<std::string_view, deviation_kind_count> deviation_names = {
     "loss",   "double", "hold", "cut",   "kill",   "death",
     "freeze", "value",  "join", "leave", "remove", "move"};
 
-std::string text_of(Duration duration) { return core::format_duration(duration); }
-
 Duration beside(const Moment& moment, Side side) {
   return side == Side::before ? moment.at - just : moment.at + just;
 }
@@ -392,48 +390,52 @@ std::string Deviations::describe(
         event = before ? "it starts" : "it started";
         break;
     }
-    return fmt::format("just {} {}, at {}", before ? "before" : "after", event, text_of(moment.at));
+    return fmt::format("just {} {}, at {}", before ? "before" : "after", event,
+                       core::format_duration(moment.at));
   };
   return std::visit(
       Match{[&](const MessageLost& lost) { return name(lost.message) + " is lost"; },
             [&](const MessageDoubled& doubled) {
               return name(doubled.message) + " arrives twice" +
                      (doubled.after > Duration::zero()
-                          ? ", the second time " + text_of(doubled.after) + " later"
+                          ? ", the second time " + core::format_duration(doubled.after) + " later"
                           : "");
             },
             [&](const MessageLate& late) {
               return fmt::format("{} is held until {} ({}) instead of {}", name(late.message),
-                                 late.until, text_of(late.arrives_at), text_of(deviation.at));
+                                 late.until, core::format_duration(late.arrives_at),
+                                 core::format_duration(deviation.at));
             },
             [&](const LinksCut& cut) {
               const CutShape& shape = shapes_[cut.shape];
               return fmt::format(
                   "{}{} for {}, from just before {} would arrive, at {}{}", shape.what,
-                  shape.isolates_node ? "" : " is cut", text_of(cut.lasts), name(cut.first_lost),
-                  text_of(deviation.at + just),
-                  shape.heals.empty() ? ""
-                                      : fmt::format("; {} heals first, the rest {} later",
-                                                    shape.heals, text_of(rest_heals_after)));
+                  shape.isolates_node ? "" : " is cut", core::format_duration(cut.lasts),
+                  name(cut.first_lost), core::format_duration(deviation.at + just),
+                  shape.heals.empty()
+                      ? ""
+                      : fmt::format("; {} heals first, the rest {} later", shape.heals,
+                                    core::format_duration(rest_heals_after)));
             },
             [&](const NodeDies& death) {
               return fmt::format("n{} is killed {}{}, and restarts {}", death.moment.node,
                                  beside_moment(death.moment, death.side),
                                  death.keeps_unsynced ? ", keeping its unsynced writes" : "",
                                  death.back_after > Duration::zero()
-                                     ? "after " + text_of(death.back_after)
+                                     ? "after " + core::format_duration(death.back_after)
                                      : "immediately");
             },
             [&](const NodeFreezes& freeze) {
               return fmt::format("n{} pauses {}, for {}", freeze.moment.node,
-                                 beside_moment(freeze.moment, freeze.side), text_of(freeze.lasts));
+                                 beside_moment(freeze.moment, freeze.side),
+                                 core::format_duration(freeze.lasts));
             },
             [&](const MemberChanges& change) {
               return membership_words(change) + " " + beside_moment(change.moment, change.side);
             },
             [&](const ValuePublished& value) {
               return fmt::format("a client of n{} broadcasts a value, at {}", value.node,
-                                 text_of(deviation.at));
+                                 core::format_duration(deviation.at));
             }},
       deviation.what);
 }

@@ -24,15 +24,16 @@ constexpr std::size_t nodes_most = 10;
 
 void check(const ExploreOptions& options) {
   const TestOptions& test = options.simulation.test;
-  const std::size_t nodes = test.nodes.size();
+  const std::size_t nodes = test.load.nodes.size();
   if (nodes < 2 || nodes > nodes_most) {
     throw std::invalid_argument(
         fmt::format("cannot explore {} nodes; expected 2 to {}, because the search is exhaustive",
                     nodes, nodes_most));
   }
-  if (test.latency <= just || test.latency_distribution != LatencyDistribution::constant ||
-      test.latency_matrix != nullptr || test.latency_replay != nullptr || test.regions > 1 ||
-      test.start_spread > Duration::zero()) {
+  if (test.environment.latency <= just ||
+      test.environment.latency_distribution != LatencyDistribution::constant ||
+      test.environment.latency_matrix != nullptr || test.environment.latency_replay != nullptr ||
+      test.environment.regions > 1 || test.environment.start_spread > Duration::zero()) {
     throw std::invalid_argument(
         "the explorer needs one constant latency above zero on all links, and nodes that start at "
         "the same time");
@@ -44,8 +45,8 @@ void check(const ExploreOptions& options) {
   }
   const bool is_listed =
       std::count(options.placements.begin(), options.placements.end(), Placement::listed) > 0;
-  if (is_listed &&
-      (test.scenario == nullptr || !test.scenario->operations || !test.scenario->faults.empty())) {
+  if (is_listed && (test.faults.scenario == nullptr || !test.faults.scenario->operations ||
+                    !test.faults.scenario->faults.empty())) {
     throw std::invalid_argument(
         "the schedule has faults, but the explorer injects its own; list only operations");
   }
@@ -60,7 +61,7 @@ class Explorer {
         on_progress_(on_progress),
         stop_(stop),
         mode_(mode),
-        deviations_(static_cast<std::uint32_t>(options.simulation.test.nodes.size())) {
+        deviations_(static_cast<std::uint32_t>(options.simulation.test.load.nodes.size())) {
     for (const Placement placement : options.placements) {
       tallies_.emplace_back(placement, options.deviations);
       counts_.push_back({placement, std::vector<std::uint64_t>(options.deviations + 1)});
@@ -348,7 +349,8 @@ std::vector<PatternCount> count_patterns(
 void list_patterns(const ExploreOptions& options,
                    const std::function<bool(Placement, const Pattern&)>& on_pattern) {
   check(options);
-  const Deviations deviations(static_cast<std::uint32_t>(options.simulation.test.nodes.size()));
+  const Deviations deviations(
+      static_cast<std::uint32_t>(options.simulation.test.load.nodes.size()));
   bool goes_on = true;
   for (unsigned count = 0; count <= options.deviations && goes_on; ++count) {
     for (const Placement placement : options.placements) {

@@ -35,7 +35,8 @@ class MessageTypes final : public EventLog {
 }  // namespace
 
 FoundPattern describe(const ExploreOptions& options, Placement placement, const Pattern& pattern) {
-  const Deviations deviations(static_cast<std::uint32_t>(options.simulation.test.nodes.size()));
+  const Deviations deviations(
+      static_cast<std::uint32_t>(options.simulation.test.load.nodes.size()));
   PatternRunner runner(options, deviations, placement);
   MessageTypes types;
   const SimulationResult result = runner.run(pattern, &types);
@@ -45,7 +46,7 @@ FoundPattern describe(const ExploreOptions& options, Placement placement, const 
                      .words = {},
                      .what = {}};
   found.options.only_invariants = options.simulation.only_invariants;
-  found.options.test.faults_in_history = options.simulation.test.faults_in_history;
+  found.options.test.faults.are_in_history = options.simulation.test.faults.are_in_history;
   for (const Deviation& deviation : pattern) {
     found.words.push_back(deviations.describe(
         deviation, [&](const NthMessage& message) { return types.type_of(message); }));

@@ -14,8 +14,10 @@ std::unique_ptr<SimulatedHost> host_members(const SimulationOptions& options,
     throw std::logic_error("only the strategy rounds supports members that join and leave");
   }
   const TestOptions& test = options.test;
-  const bool has_snapshots = test.scenario != nullptr ? has_fault<TakeSnapshot>(*test.scenario)
-                                                      : test.faults.restore || test.faults.revert;
+  const bool has_snapshots =
+      test.faults.scenario != nullptr
+          ? has_fault<TakeSnapshot>(*test.faults.scenario)
+          : test.faults.has(FaultKind::restore) || test.faults.has(FaultKind::revert);
   return std::make_unique<MemberHost>(
       cluster_options(test, options.strategy.rounds), test, context,
       has_snapshots ? MemberHost::Snapshots::possible : MemberHost::Snapshots::none);

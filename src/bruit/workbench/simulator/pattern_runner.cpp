@@ -22,16 +22,17 @@ PatternRunner::PatternRunner(const ExploreOptions& options, const Deviations& de
     : all_(options),
       deviations_(deviations),
       options_(options.simulation),
-      node_count_(static_cast<std::uint32_t>(options.simulation.test.nodes.size())),
-      operations_(placement == Placement::listed ? *options.simulation.test.scenario->operations
-                                                 : operations(placement, node_count_)) {
+      node_count_(static_cast<std::uint32_t>(options.simulation.test.load.nodes.size())),
+      operations_(placement == Placement::listed
+                      ? *options.simulation.test.faults.scenario->operations
+                      : operations(placement, node_count_)) {
   initial_faults_ = deviations.initial_faults(options.all_kinds());
-  options_.test.network = NetworkModel::ideal;
-  options_.test.faults_in_history = false;
+  options_.test.environment.network = NetworkModel::ideal;
+  options_.test.faults.are_in_history = false;
   options_.only_invariants = true;
   Expectations& expected = options_.expectations;
   if (options_.has_sweep()) {
-    options_.test.recovery = with_recovery(options_).recovery + sweep_bound(options_);
+    options_.test.load.recovery = with_recovery(options_).load.recovery + sweep_bound(options_);
     const bool is_asked = expected.idle_rate || expected.silence != Expectations{}.silence;
     if (!is_asked) expected.idle_rate = std::numeric_limits<double>::max();
   } else {
@@ -40,8 +41,8 @@ PatternRunner::PatternRunner(const ExploreOptions& options, const Deviations& de
     }
     expected.check_ups = fewest_check_ups;
   }
-  options_.test.concurrency = node_count_;
-  options_.test.nodes = numbered_nodes(node_count_);
+  options_.test.load.concurrency = node_count_;
+  options_.test.load.nodes = numbered_nodes(node_count_);
 }
 
 SimulationResult PatternRunner::run(const Pattern& pattern, EventLog* log) {
@@ -74,9 +75,9 @@ const SimulationOptions& PatternRunner::prepare(const Pattern& pattern) {
   }
   if (!listed.empty()) over = std::max(over, listed.back().at);
   // All that is within reach must come before the last reads.
-  options_.test.time_limit =
+  options_.test.load.time_limit =
       std::chrono::ceil<std::chrono::seconds>(over) + std::max(settling_time, all_.reach);
-  options_.test.scenario = std::move(scenario);
+  options_.test.faults.scenario = std::move(scenario);
   options_.expectations.messages = all_.messages_most;
   if (!all_.messages_most && !options_.has_sweep()) {
     options_.expectations.messages = default_message_limit(node_count_, pattern);

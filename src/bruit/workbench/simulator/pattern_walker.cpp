@@ -78,7 +78,7 @@ PatternWalker::PatternWalker(const ExploreOptions& options, const Deviations& de
       placement_(placement),
       mode_(mode),
       runner_(options, deviations, placement),
-      events_(static_cast<std::uint32_t>(options.simulation.test.nodes.size())),
+      events_(static_cast<std::uint32_t>(options.simulation.test.load.nodes.size())),
       without_message_(events_) {}
 
 PatternWalker::Tally PatternWalker::walk(const Pattern& begin, Lacking lacking,

@@ -8,7 +8,7 @@ namespace bruit::workbench {
 
 std::unique_ptr<SimulatedHost> host_shipped_nodes(const SimulationOptions& options,
                                                   HostContext& context) {
-  const auto node_count = static_cast<std::uint32_t>(options.test.nodes.size());
+  const auto node_count = static_cast<std::uint32_t>(options.test.load.nodes.size());
   return std::make_unique<LibraryHost>(
       options.test, context,
       std::make_unique<BroadcastPrograms>(options.strategy, options.factory, node_count));

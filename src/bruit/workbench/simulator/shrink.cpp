@@ -70,10 +70,10 @@ class Shrinker {
 
   SimulationOptions options_of(const Candidate& candidate) const {
     SimulationOptions options = options_;
-    options.test.nodes = numbered_nodes(candidate.nodes);
-    options.test.concurrency = candidate.clients;
-    options.test.time_limit = candidate.time_limit;
-    options.test.scenario = std::make_shared<const Scenario>(candidate.scenario);
+    options.test.load.nodes = numbered_nodes(candidate.nodes);
+    options.test.load.concurrency = candidate.clients;
+    options.test.load.time_limit = candidate.time_limit;
+    options.test.faults.scenario = std::make_shared<const Scenario>(candidate.scenario);
     return options;
   }
 
@@ -88,15 +88,15 @@ class Shrinker {
   }
 
   bool write_down() {
-    LoadLog operations(options_.test);
+    LoadLog operations(options_.test.load);
     ++runs_;
     failure_ = failure_of(simulate(options_, &operations));
     if (!failure_) return false;
-    best_ = {.nodes = static_cast<std::uint32_t>(options_.test.nodes.size()),
-             .clients = options_.test.concurrency,
-             .time_limit = options_.test.time_limit,
-             .scenario = options_.test.scenario != nullptr ? *options_.test.scenario
-                                                           : generate_faults(options_.test)};
+    best_ = {.nodes = static_cast<std::uint32_t>(options_.test.load.nodes.size()),
+             .clients = options_.test.load.concurrency,
+             .time_limit = options_.test.load.time_limit,
+             .scenario = options_.test.faults.scenario != nullptr ? *options_.test.faults.scenario
+                                                                  : generate_faults(options_.test)};
     if (!best_.scenario.operations) best_.scenario.operations = operations.take();
     return accept(best_);
   }
@@ -136,9 +136,9 @@ class Shrinker {
 
   // Every region keeps a node.
   std::uint32_t nodes_least() const {
-    const auto& matrix = options_.test.latency_matrix;
+    const auto& matrix = options_.test.environment.latency_matrix;
     const std::size_t listed = matrix != nullptr ? matrix->regions.size() : 1;
-    return std::max(options_.test.regions, static_cast<std::uint32_t>(listed));
+    return std::max(options_.test.environment.regions, static_cast<std::uint32_t>(listed));
   }
 
   Candidate with_a_node_less(std::uint32_t gone) const {
@@ -150,7 +150,7 @@ class Shrinker {
   }
 
   void fewer_clients() {
-    const std::uint32_t least = fewest_clients_per_node(options_.test.workload) * best_.nodes;
+    const std::uint32_t least = fewest_clients_per_node(options_.test.load.workload) * best_.nodes;
     if (best_.clients <= least) return;
     Candidate candidate = best_;
     candidate.clients = least;

@@ -20,7 +20,7 @@ namespace bruit::workbench {
 
 // What makes a run fail: the first invariant that it breaks, in the order of the enumeration, or
 // else that answers were wrong, that too few operations succeeded, that nodes broke the rules
-// (TestOptions::strict and ::fails_on), or that it ended early.
+// (PolicyOptions::strict and ::fails_on), or that it ended early.
 struct FailureKind {
   enum class Kind : std::uint8_t { invariant, invalid, unsuccessful, breach, early_end };
   Kind kind{};

@@ -43,7 +43,7 @@ Outages scheduled_outages(const Engine& engine) {
   const TestOptions& test = engine.options();
   FaultStretches faults{FaultState(test)};
   for (const auto& [at, fault] : engine.scenario().faults) faults.on_fault(fault, Time{at});
-  faults.on_faults_over(Time{test.time_limit});
+  faults.on_faults_over(Time{test.load.time_limit});
   return outages_of(faults, Time{});
 }
 
@@ -62,7 +62,7 @@ Verdict verdict_of(const Engine& engine, CheckerResults& checked, const Invarian
   if (checked.stats.validity() != Validity::valid) evidence.outages = scheduled_outages(engine);
   evidence.is_repeatable = true;
   evidence.is_unavoidable_loss = [&](ElementId lost) { return is_beyond_help(lost, invariants); };
-  Policy policy = policy_of(engine.options());
+  Policy policy = policy_of(engine.options().policy);
   policy.is_complete = is_complete;
   policy.excuses_unavoidable_losses = policy.excuses_bad_luck = true;
   return judge(evidence, policy);
@@ -108,8 +108,8 @@ std::unique_ptr<SimulatedHost> make_host(const SimulationOptions& options, HostC
                            ? InProcessHost::Pending::not_watched
                            : InProcessHost::Pending::watched;
   return std::make_unique<InProcessHost>(
-      options.strategy, static_cast<std::uint32_t>(options.test.nodes.size()), context,
-      options.test.seed, options.factory, options.test.start_spread, pending);
+      options.strategy, static_cast<std::uint32_t>(options.test.load.nodes.size()), context,
+      options.test.seed, options.factory, options.test.environment.start_spread, pending);
 }
 
 std::unique_ptr<SimulatedHost> make_watched_host(const SimulationOptions& options, Engine& engine,
@@ -157,7 +157,7 @@ SimulationResult simulate(const SimulationOptions& options, EventLog* log) {
   logs.add(log);
   std::optional<ConductLog> conduct;
   const bool is_complete = !options.runs_strategy && !options.only_invariants;
-  if (is_complete || options.test.strict || !options.test.fails_on.empty()) {
+  if (is_complete || options.test.policy.strict || !options.test.policy.fails_on.empty()) {
     logs.add(&conduct.emplace(options.test));
   }
   const auto host = make_watched_host(options, engine, invariants);

@@ -12,7 +12,7 @@
 #include "bruit/core/strategy_options.h"
 #include "bruit/workbench/check/validity.h"
 #include "bruit/workbench/engine/engine.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/record/verdict.h"
 #include "bruit/workbench/simulator/in_process_host.h"
 #include "bruit/workbench/simulator/invariants/invariants.h"

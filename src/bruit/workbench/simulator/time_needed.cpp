@@ -37,13 +37,13 @@ Duration times(std::int64_t hops, Duration hop) {
 }
 
 Duration late_hop(const TestOptions& test) {
-  if (test.latency_replay != nullptr) return test.latency_replay->longest;
-  if (test.latency_matrix == nullptr) {
-    return late_hop(LatencyModel{test.latency_distribution, test.latency}) +
-           (test.regions > 1 ? test.region_latency : Duration{});
+  if (test.environment.latency_replay != nullptr) return test.environment.latency_replay->longest;
+  if (test.environment.latency_matrix == nullptr) {
+    return late_hop(LatencyModel{test.environment.latency_distribution, test.environment.latency}) +
+           (test.environment.regions > 1 ? test.environment.region_latency : Duration{});
   }
   Duration hop{};
-  for (const LatencyModel& model : test.latency_matrix->models) {
+  for (const LatencyModel& model : test.environment.latency_matrix->models) {
     hop = std::max(hop, late_hop(model));
   }
   return hop;
@@ -67,7 +67,7 @@ void allow_roster(const SimulationOptions& options, Expectations& expectations) 
   const ClusterOptions cluster = cluster_options(options.test, options.strategy.rounds);
   expectations.idle_rate = expectations.idle_rate.value_or(0) + roster_rate(cluster);
   const Duration interval = cluster.remove_after / core::roster::renewals_per_removal;
-  if (interval <= options.test.time_limit + with_recovery(options).recovery) {
+  if (interval <= options.test.load.time_limit + with_recovery(options).load.recovery) {
     expectations.check_ups += 3 * (cluster.machines.size() - 1);
   }
 }
@@ -107,23 +107,24 @@ class LoadTraffic final : public EventLog {
 // Runs the same test without faults and without a queue, to learn the steady traffic.
 bool has_ample_capacity(SimulationOptions options) {
   TestOptions& test = options.test;
-  const std::uint32_t capacity = std::exchange(test.capacity, 0);
-  Scenario calm{.faults = {},
-                .operations = test.scenario ? test.scenario->operations : std::nullopt};
+  const std::uint32_t capacity = std::exchange(test.environment.capacity, 0);
+  Scenario calm{
+      .faults = {},
+      .operations = test.faults.scenario ? test.faults.scenario->operations : std::nullopt};
   // A fault that changes nothing keeps an open cluster open.
   if (is_open_cluster(test)) calm.faults.push_back({{}, StepClock{}});
-  test.scenario = std::make_shared<const Scenario>(std::move(calm));
+  test.faults.scenario = std::make_shared<const Scenario>(std::move(calm));
   options.only_invariants = true;
-  LoadTraffic traffic(test.time_limit);
+  LoadTraffic traffic(test.load.time_limit);
   simulate(options, &traffic);
-  return capacity >= ample_capacity(traffic.per_second(), test.nodes.size());
+  return capacity >= ample_capacity(traffic.per_second(), test.load.nodes.size());
 }
 
 }  // namespace
 
 Duration longest_way(const SimulationOptions& options) {
   const core::StrategyOptions& strategy = options.strategy;
-  const auto count = static_cast<std::uint32_t>(options.test.nodes.size());
+  const auto count = static_cast<std::uint32_t>(options.test.load.nodes.size());
   const Duration hop = late_hop(options.test);
   // A link that hears nothing for so long holds new values back until there is an answer
   // (reliable_link.h).
@@ -154,8 +155,8 @@ Duration recovery_needed(const SimulationOptions& options) {
 
 TestOptions with_recovery(const SimulationOptions& options) {
   TestOptions test = options.test;
-  if (test.recovery == quiet_period) {
-    test.recovery = std::max(quiet_period, recovery_needed(options));
+  if (test.load.recovery == quiet_period) {
+    test.load.recovery = std::max(quiet_period, recovery_needed(options));
   }
   return test;
 }
@@ -169,11 +170,12 @@ Expectations with_silence(const SimulationOptions& options) {
   if (!expectations.idle_rate && options.has_sweep()) {
     // A sweep is a request and a reply. If latencies vary, a late reply may cause a second pair.
     const TestOptions& test = options.test;
-    const bool varies = test.latency_distribution != LatencyDistribution::constant ||
-                        test.latency_matrix != nullptr || test.latency_replay != nullptr;
+    const bool varies = test.environment.latency_distribution != LatencyDistribution::constant ||
+                        test.environment.latency_matrix != nullptr ||
+                        test.environment.latency_replay != nullptr;
     const std::chrono::duration<double> interval = core::sweep_interval_of(options.strategy.rounds);
     expectations.idle_rate = (varies ? 4 : 2) / interval.count();
-    if (test.keys) allow_keys(options, expectations);
+    if (test.load.keys) allow_keys(options, expectations);
     if (is_open_cluster(test)) allow_roster(options, expectations);
   }
   return expectations;
@@ -185,14 +187,14 @@ Expectations expectations_of(const SimulationOptions& options) {
   if (options.has_sweep()) {
     expectations.late_value = 2 * std::min(longest, options.strategy.rounds.budget.worst);
     expectations.has_ample_capacity =
-        options.test.capacity > 0 && !expectations.drain && has_ample_capacity(options);
+        options.test.environment.capacity > 0 && !expectations.drain && has_ample_capacity(options);
   }
   return expectations;
 }
 
 Duration sweep_bound(const SimulationOptions& options) {
   if (!options.has_sweep()) return {};
-  const auto count = static_cast<std::uint32_t>(options.test.nodes.size());
+  const auto count = static_cast<std::uint32_t>(options.test.load.nodes.size());
   // Every link works after the last fault, so the diameter is 1.
   return std::min(longest, core::convergence_bound(options.strategy.rounds, count, 1));
 }
@@ -204,7 +206,7 @@ void wait_for_sweep(const SimulationOptions& options, const Invariants& invarian
   if (is_open) bound += cluster_options(options.test, options.strategy.rounds).remove_after;
   engine.extend_recovery(bound, [&invariants, &host, &engine, is_open] {
     return invariants.has_converged() &&
-           !(is_open && check_membership(host.statistics().rosters, engine.options().nodes));
+           !(is_open && check_membership(host.statistics().rosters, engine.options().load.nodes));
   });
 }
 

@@ -59,7 +59,7 @@ void BodyWriter::write_body(const Packet& packet, std::string& out) {
       const std::string_view value = request.kind == Request::Kind::broadcast
                                          ? std::string_view(writer.elements_.text(request.element))
                                          : "null";
-      out += encode_request(request, writer.options_, packet.destination.index(), value);
+      out += encode_request(request, writer.load_, packet.destination.index(), value);
     }
     void operator()(const Reply& reply) const {
       out += fmt::format("{{\"type\":\"{}\",\"in_reply_to\":{}",

@@ -6,15 +6,15 @@
 
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/packet.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 
 class BodyWriter {
  public:
   // Both outlive the writer. `elements` gives values their texts, and may grow.
-  BodyWriter(const TestOptions& options, const ElementTable& elements)
-      : options_(options), elements_(elements) {}
+  BodyWriter(const LoadOptions& load, const ElementTable& elements)
+      : load_(load), elements_(elements) {}
 
   // Each appends to `out`.
   void write_body(const Packet& packet, std::string& out);
@@ -22,7 +22,7 @@ class BodyWriter {
   void write_values(const ElementList& list, std::string& out);
 
  private:
-  const TestOptions& options_;
+  const LoadOptions& load_;
   const ElementTable& elements_;
   std::vector<std::string> json_;  // by element: its text as JSON; empty until needed
 };

@@ -11,32 +11,32 @@ namespace bruit::workbench {
 
 class LoadLog final : public EventLog {
  public:
-  // `options` outlive the object.
-  explicit LoadLog(const TestOptions& options) : options_(options) {}
+  // `load` outlives the object.
+  explicit LoadLog(const LoadOptions& load) : load_(load) {}
 
   void on_start(const ElementTable& elements) override { elements_ = &elements; }
   void on_operation(const Op& op, Time /*now*/) override {
-    if (op.type != OpType::invoke || op.time >= options_.time_limit) return;
+    if (op.type != OpType::invoke || op.time >= load_.time_limit) return;
     operations_.push_back({.at = op.time,
-                           .client = cluster_of(options_).worker_of(op.process),
-                           .what = invocation_of(op, *elements_, options_.workload)});
+                           .client = cluster_of(load_).worker_of(op.process),
+                           .what = invocation_of(op, *elements_, load_.workload)});
   }
 
   // For Scenario::operations. The last reads are not among them: every run makes its own.
   std::vector<TimedOperation> take() { return std::move(operations_); }
 
  private:
-  const TestOptions& options_;
+  const LoadOptions& load_;
   const ElementTable* elements_ = nullptr;
   std::vector<TimedOperation> operations_;
 };
 
-// The same of the history of a run with these options.
-inline std::vector<TimedOperation> load_of(const History& history, const TestOptions& options) {
-  LoadLog load(options);
-  load.on_start(history.elements);
-  for (const Op& op : history.ops) load.on_operation(op, {});
-  return load.take();
+// The same of the history of a run with this load.
+inline std::vector<TimedOperation> load_of(const History& history, const LoadOptions& load) {
+  LoadLog log(load);
+  log.on_start(history.elements);
+  for (const Op& op : history.ops) log.on_operation(op, {});
+  return log.take();
 }
 
 }  // namespace bruit::workbench

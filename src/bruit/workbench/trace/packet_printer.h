@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/trace/body_writer.h"
 #include "bruit/workbench/trace/event_log.h"
 
@@ -14,7 +14,7 @@ class PacketPrinter : public EventLog {
   // `options` outlives the printer; its log_net_* flags say what is printed.
   explicit PacketPrinter(const TestOptions& options) : options_(options) {}
 
-  void on_start(const ElementTable& elements) override { bodies_.emplace(options_, elements); }
+  void on_start(const ElementTable& elements) override { bodies_.emplace(options_.load, elements); }
   void on_sent(const Packet& packet) override;
   void on_received(const Packet& packet, Time now) override;
 

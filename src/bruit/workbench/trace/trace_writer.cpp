@@ -59,28 +59,29 @@ void TraceWriter::add_string(std::string_view name, std::string_view text) {
 }
 
 void TraceWriter::add_ends(const Packet& packet) {
-  const auto name = [this](Endpoint endpoint) { return name_of(endpoint, options_); };
+  const auto name = [this](Endpoint endpoint) { return name_of(endpoint, options_.load); };
   add_integer("id", packet.id);
   add_string("from", name(packet.source));
   add_string("to", name(packet.destination));
 }
 
 void TraceWriter::add_options() {
-  line_ +=
-      fmt::format(R"(,"options":{{"rate":{},"time_limit_ms":{},"concurrency":{},"latency_ms":{},)"
-                  R"("latency_distribution":"{}","topology":"{}","network":"{}","seed":{}}})",
-                  options_.rate, milliseconds_of(options_.time_limit), options_.concurrency,
-                  milliseconds_of(options_.latency), to_string(options_.latency_distribution),
-                  to_string(options_.topology), to_string(options_.network), options_.seed);
+  line_ += fmt::format(
+      R"(,"options":{{"rate":{},"time_limit_ms":{},"concurrency":{},"latency_ms":{},)"
+      R"("latency_distribution":"{}","topology":"{}","network":"{}","seed":{}}})",
+      options_.load.rate, milliseconds_of(options_.load.time_limit), options_.load.concurrency,
+      milliseconds_of(options_.environment.latency),
+      to_string(options_.environment.latency_distribution), to_string(options_.load.topology),
+      to_string(options_.environment.network), options_.seed);
 }
 
 void TraceWriter::on_start(const ElementTable& elements) {
-  bodies_.emplace(options_, elements);
+  bodies_.emplace(options_.load, elements);
   begin(Time{}, "start");
-  add_string("workload", to_string(options_.workload));
+  add_string("workload", to_string(options_.load.workload));
   line_ += ",\"nodes\":";
   char separator = '[';
-  for (const std::string& node : options_.nodes) {
+  for (const std::string& node : options_.load.nodes) {
     line_ += std::exchange(separator, ',');
     maelstrom::append_json_string(node, line_);
   }
@@ -115,7 +116,7 @@ void TraceWriter::on_lost(const Packet& packet, Time now) {
 void TraceWriter::on_visible(std::uint32_t node, ElementId element, Time now) {
   if (leaves_out()) return;
   begin(now, "visible");
-  add_string("node", options_.nodes[node]);
+  add_string("node", options_.load.nodes[node]);
   line_ += ",\"value\":";
   bodies_->write_value(element, line_);
   end();
@@ -143,7 +144,7 @@ void TraceWriter::on_operation(const Op& op, Time now) {
 
 void TraceWriter::on_fault(const Fault& fault, Time now) {
   begin(now, "fault");
-  add_string("fault", to_text(fault, options_.nodes));
+  add_string("fault", to_text(fault, options_.load.nodes));
   end();
 }
 

@@ -29,7 +29,7 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/trace/body_writer.h"
 #include "bruit/workbench/trace/event_log.h"
 #include "bruit/workbench/trace/violation.h"

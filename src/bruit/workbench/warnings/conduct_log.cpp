@@ -57,14 +57,14 @@ std::string_view storm_advice(Workload workload) {
 }  // namespace
 
 ConductLog::ConductLog(const TestOptions& options)
-    : names_(options.nodes),
-      cluster_(cluster_of(options)),
-      workload_(options.workload),
-      judges_times_(options.workload == Workload::broadcast),
-      held_back_after_(std::max(options.latency, held_back_floor)),
-      workers_(options.concurrency),
+    : names_(options.load.nodes),
+      cluster_(cluster_of(options.load)),
+      workload_(options.load.workload),
+      judges_times_(options.load.workload == Workload::broadcast),
+      held_back_after_(std::max(options.environment.latency, held_back_floor)),
+      workers_(options.load.concurrency),
       faults_(FaultState(options)),
-      nodes_(options.nodes.size()) {}
+      nodes_(options.load.nodes.size()) {}
 
 ConductLog::Worker* ConductLog::worker_of(Endpoint client) {
   if (!client.is_client() || cluster_.start_up(client.index())) return nullptr;

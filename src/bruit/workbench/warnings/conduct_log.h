@@ -16,10 +16,10 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/warnings/conduct.h"
 #include "bruit/workbench/history/edn.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/trace/event_log.h"
+#include "bruit/workbench/warnings/conduct.h"
 
 namespace bruit::workbench {
 
@@ -51,7 +51,7 @@ class ConductLog final : public EventLog {
   // By node: how many of its latest requests nobody answered. Only those count that the node got,
   // in its present life, and while nodes could reach each other; and none of before a wrong or late
   // answer: who gives such is not silent. Last reads always count: what a node has to recover in is
-  // TestOptions::recovery.
+  // LoadOptions::recovery.
   std::vector<std::uint64_t> unanswered() const;
   // What the test itself did to nodes and disks.
   Outages outages() const { return outages_of(faults_, started_at_.value_or(Time{})); }

@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "bruit/workbench/faults/fault_kinds.h"
+
 namespace bruit::workbench {
 namespace {
 
@@ -13,16 +15,16 @@ using std::chrono::seconds;
 
 TestOptions cluster(std::uint32_t nodes, double rate, Duration latency) {
   TestOptions options;
-  options.nodes = numbered_nodes(nodes);
-  options.concurrency = nodes;
-  options.rate = rate;
-  options.latency = latency;
-  options.time_limit = seconds(20);
+  options.load.nodes = numbered_nodes(nodes);
+  options.load.concurrency = nodes;
+  options.load.rate = rate;
+  options.environment.latency = latency;
+  options.load.time_limit = seconds(20);
   return options;
 }
 
 TestOptions with_partitions(TestOptions options) {
-  options.partition = true;
+  select_fault(FaultKind::partition, options.faults);
   return options;
 }
 
@@ -61,31 +63,31 @@ std::vector<Challenge> make_challenges() {
 // 1, 2 and 4 to 6c: one client a node unless said otherwise.
 TestOptions run_of(Workload workload, std::uint32_t nodes, double rate, Duration time_limit) {
   TestOptions options;
-  options.workload = workload;
-  options.nodes = numbered_nodes(nodes);
-  options.concurrency = nodes;
-  options.rate = rate;
-  options.time_limit = time_limit;
+  options.load.workload = workload;
+  options.load.nodes = numbered_nodes(nodes);
+  options.load.concurrency = nodes;
+  options.load.rate = rate;
+  options.load.time_limit = time_limit;
   return options;
 }
 
 TestOptions kafka_of(std::uint32_t nodes) {
   TestOptions options = run_of(Workload::kafka, nodes, 1000, seconds(20));
-  options.concurrency = 2 * nodes;
+  options.load.concurrency = 2 * nodes;
   return options;
 }
 
 TestOptions txn_of(std::uint32_t nodes, std::string models) {
   TestOptions options = run_of(Workload::txn_rw_register, nodes, 1000, seconds(20));
-  options.concurrency = 2 * nodes;
-  options.consistency_models = std::move(models);
-  options.availability = TotalAvailability{};
+  options.load.concurrency = 2 * nodes;
+  options.policy.consistency_models = std::move(models);
+  options.policy.availability = TotalAvailability{};
   return options;
 }
 
 std::vector<SeriesChallenge> make_series() {
   TestOptions unique_ids = with_partitions(run_of(Workload::unique_ids, 3, 1000, seconds(30)));
-  unique_ids.availability = TotalAvailability{};
+  unique_ids.policy.availability = TotalAvailability{};
   std::vector<SeriesChallenge> all{
       {"1", "echo", "echo", run_of(Workload::echo, 1, 5, seconds(10)), {}},
       {"2", "unique ids", "unique-ids", std::move(unique_ids), {}}};
@@ -139,7 +141,7 @@ std::vector<const SeriesChallenge*> series_of(std::string_view name) {
   std::vector<const SeriesChallenge*> chosen;
   for (const SeriesChallenge& challenge : series()) {
     const std::string_view base = challenge.name.substr(0, challenge.name.find(' '));
-    const bool is_broadcast = challenge.options.workload == Workload::broadcast;
+    const bool is_broadcast = challenge.options.load.workload == Workload::broadcast;
     if (name == "series" || name == base || (name == "all" && is_broadcast)) {
       chosen.push_back(&challenge);
     }

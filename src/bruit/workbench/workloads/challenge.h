@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "bruit/core/strategy_options.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

@@ -75,11 +75,11 @@ void for_each_offset(const Edn& polled, Each each) {
 
 }  // namespace
 
-KafkaRules::KafkaRules(const TestOptions& options)
-    : generator_(options.key_count, 1, options.max_writes_per_key),
-      crash_gap_seconds_(2 * crash_interval_seconds / options.concurrency),
-      consumers_(options.concurrency),
-      acknowledged_(options.nodes.size()) {}
+KafkaRules::KafkaRules(const LoadOptions& load)
+    : generator_(load.key_count, 1, load.max_writes_per_key),
+      crash_gap_seconds_(2 * crash_interval_seconds / load.concurrency),
+      consumers_(load.concurrency),
+      acknowledged_(load.nodes.size()) {}
 
 Operation KafkaRules::drawn(Random& random) {
   if (kept_) {

@@ -26,7 +26,7 @@ namespace bruit::workbench {
 
 class KafkaRules final : public WorkloadRules {
  public:
-  explicit KafkaRules(const TestOptions& options);
+  explicit KafkaRules(const LoadOptions& load);
 
   bool marks_final_reads() const override { return false; }
   void on_turn(Duration elapsed) override { elapsed_ = elapsed; }

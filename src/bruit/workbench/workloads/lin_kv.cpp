@@ -24,14 +24,14 @@ std::int64_t key_of(const Operation& operation) {
 // With more than ten nodes a group alone has more processes than the limit, and Maelstrom never
 // finds a key. Here such a key may see as many again.
 LinKvRules::LinKvRules(const TestOptions& options)
-    : timeout_(std::max(10 * options.latency, least_timeout)),
-      trusts_errors_of_cas_(!options.server.empty()),
-      half_(static_cast<std::uint32_t>(options.nodes.size())),
+    : timeout_(std::max(10 * options.environment.latency, least_timeout)),
+      trusts_errors_of_cas_(!options.environment.server.empty()),
+      half_(static_cast<std::uint32_t>(options.load.nodes.size())),
       process_limit_(std::max(usual_process_limit, 4 * half_)),
-      groups_(options.concurrency / group_size(options)),
+      groups_(options.load.concurrency / group_size(options.load)),
       next_key_(static_cast<std::uint32_t>(groups_.size())),
-      key_is_written_(options.concurrency) {
-  BRUIT_CHECK(!groups_.empty() && options.concurrency % group_size(options) == 0);
+      key_is_written_(options.load.concurrency) {
+  BRUIT_CHECK(!groups_.empty() && options.load.concurrency % group_size(options.load) == 0);
   for (std::uint32_t i = 0; i < groups_.size(); ++i) groups_[i] = {i, 2 * half_};
 }
 

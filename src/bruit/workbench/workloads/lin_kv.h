@@ -25,11 +25,11 @@ namespace bruit::workbench {
 
 class LinKvRules final : public WorkloadRules {
  public:
-  // options.concurrency must be a multiple of group_size().
+  // LoadOptions::concurrency must be a multiple of group_size().
   explicit LinKvRules(const TestOptions& options);
 
-  static std::uint32_t group_size(const TestOptions& options) {
-    return 2 * static_cast<std::uint32_t>(options.nodes.size());
+  static std::uint32_t group_size(const LoadOptions& load) {
+    return 2 * static_cast<std::uint32_t>(load.nodes.size());
   }
 
   Duration timeout() const override { return timeout_; }

@@ -29,15 +29,17 @@ constexpr std::uint64_t events_per_host_max = 200'000;
 template <typename Predicate>
 Duration longest_fault_of(const TestOptions& options, const Predicate& counts) {
   FaultStretches stretches{FaultState(options)};
-  if (options.scenario != nullptr) {
-    for (const auto& [at, fault] : options.scenario->faults) stretches.on_fault(fault, Time(at));
+  if (options.faults.scenario != nullptr) {
+    for (const auto& [at, fault] : options.faults.scenario->faults)
+      stretches.on_fault(fault, Time(at));
   }
-  const Time heal(std::max(options.time_limit, options.application->load.timeout));
+  const Time heal(std::max(options.load.time_limit, options.environment.application->load.timeout));
   Duration longest{};
   for (const FaultStretch& each : stretches.so_far()) {
     if (!counts(each.fault)) continue;
     const Time to = each.to.value_or(heal);
-    const Time start_of_run(to < Time() ? setup_origin : -options.application->setup.timeout);
+    const Time start_of_run(to < Time() ? setup_origin
+                                        : -options.environment.application->setup.timeout);
     longest = std::max(longest, to - std::max(each.from, start_of_run));
   }
   return longest;
@@ -47,21 +49,22 @@ Duration longest_fault_of(const TestOptions& options, const Predicate& counts) {
 // after the end of its lease. TCP doubles its waits, so that request arrives at the latest as long
 // after the cut as the cut has lasted.
 Duration rest_before_check(const TestOptions& options) {
-  if (options.scenario == nullptr || options.scenario->faults.empty()) return {};
+  if (options.faults.scenario == nullptr || options.faults.scenario->faults.empty()) return {};
   const Duration cut = longest_fault_of(options, is_one_of<CutLinks, StartPartition>);
   Duration delay{};
-  for (const TimedFault& timed : options.scenario->faults) {
+  for (const TimedFault& timed : options.faults.scenario->faults) {
     if (const auto* const strike = std::get_if<StrikeSegment>(&timed.fault)) delay += strike->delay;
   }
   return rest_after_faults + delay +
-         std::max(std::min(cut, retransmission_wait_max), longest_shutdown(*options.scenario));
+         std::max(std::min(cut, retransmission_wait_max),
+                  longest_shutdown(*options.faults.scenario));
 }
 
 // When the attempts of the check begin, if each takes no time. A long recovery has attempts at
 // doubling times, so that a test which recovers early does not wait for all of it.
 std::vector<Duration> times_of_checks(const TestOptions& options) {
-  const std::optional<Duration> timeout = options.application->recovery_timeout;
-  if (!timeout && options.application->is_command())
+  const std::optional<Duration> timeout = options.environment.application->recovery_timeout;
+  if (!timeout && options.environment.application->is_command())
     return {{}};  // Nothing runs that could recover.
   if (!timeout) {
     const Duration longest = longest_fault_of(options, [](const Fault&) { return true; });
@@ -79,7 +82,7 @@ std::vector<Duration> times_of_checks(const TestOptions& options) {
 }
 
 void plan_checks(TestOptions& options) {
-  auto application = std::make_shared<Application>(*options.application);
+  auto application = std::make_shared<Application>(*options.environment.application);
   std::vector<Duration> times = times_of_checks(options);
   application->check_attempts = times.size();
   while (application->flags.waits_for_check && times.back() < late_check_wait_max) {
@@ -87,15 +90,15 @@ void plan_checks(TestOptions& options) {
   }
   std::adjacent_difference(times.begin(), times.end(), times.begin());
   application->check_waits = std::move(times);
-  options.application = std::move(application);
+  options.environment.application = std::move(application);
 }
 
 // The host of the steps delays a check, and waits for the services after it.
 Duration longest_step_of(const TestOptions& options) {
   constexpr Duration last_starts = std::chrono::minutes(1);
-  const Application& application = *options.application;
+  const Application& application = *options.environment.application;
   const RepeatLoad* const repeat =
-      options.scenario ? find_fault<RepeatLoad>(*options.scenario) : nullptr;
+      options.faults.scenario ? find_fault<RepeatLoad>(*options.faults.scenario) : nullptr;
   return std::max(2 * application.load.timeout + (repeat != nullptr ? repeat->rest : Duration()),
                   application.flags.check_at.value_or(Duration()) + application.check.timeout +
                       application.time_to_recover() + last_starts);
@@ -106,7 +109,7 @@ Duration longest_step_of(const TestOptions& options) {
 // The host replies by itself, so the client never gives up.
 StepRules::StepRules(const TestOptions& options)
     : timeout_(longest_step_of(options) + client_timeout),
-      check_waits_(options.application->check_waits) {}
+      check_waits_(options.environment.application->check_waits) {}
 
 Turn StepRules::next(Random& /*random*/, std::span<const std::uint32_t> /*free_workers*/) {
   return {.operation = listed({}), .worker = {}, .is_last = true};
@@ -136,17 +139,18 @@ std::variant<OpValue, BadReply> StepRules::result(const Operation& operation,
 // The engine heals all faults once both the time limit and the load have ended.
 void settle_application_test(TestOptions& options) {
   Duration last{};
-  if (options.scenario != nullptr) {
-    for (const auto& [at, fault] : options.scenario->faults) {
+  if (options.faults.scenario != nullptr) {
+    for (const auto& [at, fault] : options.faults.scenario->faults) {
       const auto* const stall = std::get_if<StallLinks>(&fault);
       last = std::max(last, at + (stall == nullptr ? Duration::zero() : stall->duration));
     }
   }
-  options.time_limit = last + std::chrono::microseconds(1);
-  options.recovery = rest_before_check(options);
-  if (!options.event_limit) options.event_limit = events_per_host_max * options.nodes.size();
-  options.concurrency = 1;
-  options.allows_failures = true;
+  options.load.time_limit = last + std::chrono::microseconds(1);
+  options.load.recovery = rest_before_check(options);
+  if (!options.environment.event_limit)
+    options.environment.event_limit = events_per_host_max * options.load.nodes.size();
+  options.load.concurrency = 1;
+  options.policy.allows_failures = true;
   plan_checks(options);
 }
 

@@ -21,10 +21,10 @@ std::string_view write_name(txn::Values values) {
 
 }  // namespace
 
-TxnRules::TxnRules(const TestOptions& options, txn::Values values)
+TxnRules::TxnRules(const LoadOptions& load, txn::Values values)
     : values_(values),
-      generator_(options.key_count, options.max_txn_length, options.max_writes_per_key),
-      node_count_(static_cast<std::uint32_t>(options.nodes.size())) {}
+      generator_(load.key_count, load.max_txn_length, load.max_writes_per_key),
+      node_count_(static_cast<std::uint32_t>(load.nodes.size())) {}
 
 Turn TxnRules::next(Random& random, std::span<const std::uint32_t>) {
   return {.operation = transaction(generator_.next(random)), .worker = {}};

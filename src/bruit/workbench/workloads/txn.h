@@ -13,7 +13,7 @@ namespace bruit::workbench {
 
 class TxnRules final : public WorkloadRules {
  public:
-  TxnRules(const TestOptions& options, txn::Values values);
+  TxnRules(const LoadOptions& load, txn::Values values);
 
   Turn next(Random& random, std::span<const std::uint32_t> free_workers) override;
   Operation listed(const Invocation& invocation) override;

@@ -14,12 +14,12 @@
 #include <boost/json/object.hpp>
 
 #include "bruit/workbench/basics/random.h"
-#include "bruit/workbench/warnings/conduct.h"
 #include "bruit/workbench/faults/invocation.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/client_codec.h"
 #include "bruit/workbench/network/packet.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
+#include "bruit/workbench/warnings/conduct.h"
 
 namespace bruit::workbench {
 

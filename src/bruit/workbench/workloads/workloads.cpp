@@ -13,7 +13,7 @@
 namespace bruit::workbench {
 
 std::unique_ptr<WorkloadRules> make_workload(const TestOptions& options, ElementTable& elements) {
-  switch (options.workload) {
+  switch (options.load.workload) {
     case Workload::broadcast:
       return std::make_unique<BroadcastRules>(elements);
     case Workload::echo:
@@ -29,11 +29,11 @@ std::unique_ptr<WorkloadRules> make_workload(const TestOptions& options, Element
     case Workload::lin_kv:
       return std::make_unique<LinKvRules>(options);
     case Workload::kafka:
-      return std::make_unique<KafkaRules>(options);
+      return std::make_unique<KafkaRules>(options.load);
     case Workload::txn_list_append:
-      return std::make_unique<TxnRules>(options, txn::Values::lists);
+      return std::make_unique<TxnRules>(options.load, txn::Values::lists);
     case Workload::txn_rw_register:
-      return std::make_unique<TxnRules>(options, txn::Values::registers);
+      return std::make_unique<TxnRules>(options.load, txn::Values::registers);
     case Workload::application:
       return std::make_unique<StepRules>(options);
   }

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "bruit/workbench/history/history.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/workloads/workload_rules.h"
 
 namespace bruit::workbench {

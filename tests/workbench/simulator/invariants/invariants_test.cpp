@@ -121,11 +121,11 @@ struct Hoarder : PlainStrategy {
 // What every strategy here is held to.
 SimulationOptions strict(StrategyFactory factory) {
   SimulationOptions options;
-  options.test.nodes = numbered_nodes(5);
-  options.test.rate = 20;
-  options.test.time_limit = seconds(20);
-  options.test.latency = milliseconds(100);
-  options.test.network = NetworkModel::ideal;
+  options.test.load.nodes = numbered_nodes(5);
+  options.test.load.rate = 20;
+  options.test.load.time_limit = seconds(20);
+  options.test.environment.latency = milliseconds(100);
+  options.test.environment.network = NetworkModel::ideal;
   options.test.seed = 1;
   options.expectations = {.convergence = seconds(2),
                           .component_progress = seconds(2),
@@ -141,7 +141,7 @@ SimulationOptions strict(StrategyFactory factory) {
 
 SimulationOptions strict(StrategyFactory factory, std::vector<TimedFault> faults) {
   SimulationOptions options = strict(std::move(factory));
-  options.test.scenario =
+  options.test.faults.scenario =
       std::make_shared<const Scenario>(Scenario{std::move(faults), std::nullopt});
   return options;
 }
@@ -209,7 +209,7 @@ TEST(EachInvariant, ComponentProgressCatchesAStrategyThatDoesNotRelay) {
       factory_of<Slowpoke>(), {{seconds(3), CutLinks{link}}, {seconds(19), MendLinks{link}}});
   options.expectations.convergence.reset();
   expect_only(Invariant::component_progress, options, "did not reach all its 5 nodes within 2s");
-  options.test.scenario = std::make_shared<const Scenario>(
+  options.test.faults.scenario = std::make_shared<const Scenario>(
       Scenario{{{seconds(3), CutLinks{link}}, {seconds(5), MendLinks{link}}}, std::nullopt});
   // One second of grace and one second: too short to ask for anything.
   EXPECT_EQ(simulate(options).invariants.total(), 0U);
@@ -242,7 +242,7 @@ struct Latecomer : PlainStrategy {
 // The end of the load is no reason to send if all faults were over before.
 TEST(EachInvariant, SilenceCountsFromTheEndOfTheLastFaultAndNotOfTheLoad) {
   SimulationOptions options = strict(factory_of<Latecomer>());
-  options.test.scenario = std::make_shared<const Scenario>(
+  options.test.faults.scenario = std::make_shared<const Scenario>(
       Scenario{{{seconds(1), Pause{4}}, {seconds(2), Resume{4}}},
                std::vector<TimedOperation>{{.at = milliseconds(500)}}});
   expect_only(Invariant::silence, options, "a node was still sending 8s after");
@@ -268,15 +268,15 @@ struct Sleepwalker : PlainStrategy {
 
 TEST(EachInvariant, SilenceLeavesRoomForAQuestionAfterMinutes) {
   SimulationOptions options = strict(factory_of<Sleepwalker<6>>());
-  options.test.scenario = std::make_shared<const Scenario>(
+  options.test.faults.scenario = std::make_shared<const Scenario>(
       Scenario{{}, std::vector<TimedOperation>{{.at = milliseconds(500)}}});
-  options.test.recovery = seconds(150);
+  options.test.load.recovery = seconds(150);
   EXPECT_TRUE(simulate(options).passed());
   options.factory = factory_of<Sleepwalker<7>>();
   expect_only(Invariant::silence, options, "nodes sent 35 messages when");
   // Too early for it.
   options.factory = factory_of<Sleepwalker<1>>();
-  options.test.scenario = std::make_shared<const Scenario>(
+  options.test.faults.scenario = std::make_shared<const Scenario>(
       Scenario{{}, std::vector<TimedOperation>{{.at = seconds(19)}}});
   expect_only(Invariant::silence, options, "a node was still sending");
 }
@@ -349,7 +349,7 @@ TEST(Invariants, ExcuseAValueThatDiedWithTheOnlyNodeThatHadIt) {
   SimulationOptions options = strict(factory_of<PlainStrategy>(), faults);
   Scenario scenario{faults, std::vector<TimedOperation>{{.at = seconds(1), .client = 0},
                                                         {.at = seconds(10), .client = 1}}};
-  options.test.scenario = std::make_shared<const Scenario>(scenario);
+  options.test.faults.scenario = std::make_shared<const Scenario>(scenario);
   const SimulationResult result = simulate(options);
   EXPECT_EQ(result.invariants.died, 1U);
   EXPECT_EQ(result.invariants.total(), 0U);
@@ -360,7 +360,7 @@ TEST(Invariants, DoNotExcuseAValueThatAnotherNodeHad) {
   const std::vector<TimedFault> faults = {{seconds(5), Kill{0}}, {seconds(6), Restart{0}}};
   SimulationOptions options = strict(factory_of<PlainStrategy>(), faults);
   Scenario scenario{faults, std::vector<TimedOperation>{{.at = seconds(1), .client = 0}}};
-  options.test.scenario = std::make_shared<const Scenario>(scenario);
+  options.test.faults.scenario = std::make_shared<const Scenario>(scenario);
   // The plain strategy does not tell a newborn node what it had.
   expect_only(Invariant::no_loss, options, "is missing on n0");
 }
@@ -370,8 +370,8 @@ TEST(Invariants, DoNotExcuseAValueThatAnotherNodeHad) {
 TEST(Invariants, DoNotExcuseAValueThatAnotherNodeListsLater) {
   const auto lost_if_n1_lists = [](ElementList list) {
     TestOptions options;
-    options.nodes = numbered_nodes(3);
-    options.concurrency = 3;
+    options.load.nodes = numbered_nodes(3);
+    options.load.concurrency = 3;
     Invariants invariants(options, {}, {.faults = {{seconds(2), Kill{0}}}, .operations = {}});
     invariants.rely_on_clients();
     ElementTable elements;
@@ -403,8 +403,8 @@ TEST(Invariants, DoNotExcuseAValueThatAnotherNodeListsLater) {
 TEST(Invariants, JudgeWhatAReadAddsToTheLastOne) {
   const auto wrong = [](const std::vector<ElementList>& reads) {
     TestOptions options;
-    options.nodes = numbered_nodes(2);
-    options.concurrency = 2;
+    options.load.nodes = numbered_nodes(2);
+    options.load.concurrency = 2;
     Invariants invariants(options, {}, {});
     const auto tell = [&](OpType type, const char* f, OpValue with) {
       Op op;

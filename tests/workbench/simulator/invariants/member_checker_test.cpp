@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench::member_checker_test {
 namespace {

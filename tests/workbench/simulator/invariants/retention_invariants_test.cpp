@@ -64,13 +64,14 @@ SimulationOptions misconfigured(SimulationOptions options, const core::RoundsOpt
 
 SimulationOptions cluster(const std::string& schedule, const core::Retention& retention = {}) {
   SimulationOptions options;
-  options.test.nodes = numbered_nodes(3);
-  options.test.concurrency = 3;
-  options.test.rate = 20;
-  options.test.time_limit = 20s;
-  options.test.latency = 50ms;
-  options.test.scenario = std::make_shared<const Scenario>(parse_scenario(
-      "scenario 1\n" + schedule, {.nodes = options.test.nodes, .clients = 3, .time_limit = 20s}));
+  options.test.load.nodes = numbered_nodes(3);
+  options.test.load.concurrency = 3;
+  options.test.load.rate = 20;
+  options.test.load.time_limit = 20s;
+  options.test.environment.latency = 50ms;
+  options.test.faults.scenario = std::make_shared<const Scenario>(
+      parse_scenario("scenario 1\n" + schedule,
+                     {.nodes = options.test.load.nodes, .clients = 3, .time_limit = 20s}));
   options.strategy.rounds.retention = retention;
   return options;
 }
@@ -101,7 +102,7 @@ TEST(RetentionInvariants, ValuesInGapsAreNotLost) {
 TEST(RetentionInvariants, ARestartWithATrimmedJournalCausesNoGap) {
   SimulationOptions options = cluster("10s kill n1\n10.2s restart n1\n", {.age_max = 3s});
   EXPECT_GT(simulate(options).invariants.gaps, 0U) << "without a journal";
-  options.test.journal_sync = 2ms;
+  options.test.environment.journal_sync = 2ms;
   const SimulationResult result = simulate(options);
   EXPECT_TRUE(result.passed()) << describe_failure(result);
   EXPECT_EQ(result.invariants.gaps, 0U);
@@ -147,7 +148,7 @@ TEST(RetentionInvariants, BoundsCatchesALogThatIsNeverTrimmed) {
 
 TEST(SweepInvariants, SilenceAllowsTheSweepAndCatchesAFasterOne) {
   SimulationOptions options = cluster("");
-  options.test.recovery = 30min;
+  options.test.load.recovery = 30min;
   EXPECT_TRUE(simulate(options).passed());
   expect_violation(misconfigured(options, {.budget = {}, .sweep_interval = 40s}),
                    Invariant::silence, "when the cluster was idle");
@@ -167,7 +168,7 @@ SimulationOptions sweep_only(Duration actual_interval) {
 
 TEST(SweepInvariants, TheFinalReadsWaitForTheSweepUnlessALimitIsSet) {
   SimulationOptions options = sweep_only(1min);
-  options.test.recovery = 1s;
+  options.test.load.recovery = 1s;
   const SimulationResult result = simulate(options);
   EXPECT_TRUE(result.passed()) << describe_failure(result);
   EXPECT_GT(result.recovery_extension, 0s);

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/workloads/challenge.h"
 #include "bruit/workbench/simulator/sweep/line_fit.h"
 #include "bruit/workbench/simulator/sweep/sweep.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::batch_timeout_test {
 namespace {
@@ -26,7 +26,7 @@ LineFit fit(std::string_view figure, Duration start_spread) {
     SimulationOptions options{.test = find_challenge("3e")->options,
                               .strategy = {.kind = core::StrategyKind::batched_tree}};
     options.strategy.flush_interval = milliseconds(interval);
-    options.test.start_spread = start_spread;
+    options.test.environment.start_spread = start_spread;
     plan.points.push_back(options);
     intervals.push_back(interval);
   }
@@ -58,10 +58,10 @@ TEST(BatchTimeout, OfNodesThatStartApartTheStableLatencyIsTheTutorials) {
 TEST(BatchTimeout, StartsThatAreSpreadAreFixedByTheSeed) {
   SimulationOptions options{.test = find_challenge("3e")->options,
                             .strategy = {.kind = core::StrategyKind::batched_tree}};
-  options.test.start_spread = std::chrono::seconds(5);
+  options.test.environment.start_spread = std::chrono::seconds(5);
   EXPECT_EQ(simulate(options).trace_hash, simulate(options).trace_hash);
   SimulationOptions together = options;
-  together.test.start_spread = Duration::zero();
+  together.test.environment.start_spread = Duration::zero();
   EXPECT_NE(simulate(options).trace_hash, simulate(together).trace_hash);
 }
 

@@ -19,7 +19,7 @@ const std::atomic<bool> never{false};
 
 SimulationOptions short_test(core::StrategyKind kind) {
   SimulationOptions options{.test = find_challenge("3c")->options, .strategy = {.kind = kind}};
-  options.test.time_limit = std::chrono::seconds(2);
+  options.test.load.time_limit = std::chrono::seconds(2);
   return options;
 }
 

@@ -18,16 +18,16 @@ NodeFiles::NodeFiles(Program program, const TestOptions& options,
 
 Program NodeFiles::prepare(std::uint32_t node) {
   if (program_.wants_folder()) make_folder(node);
-  return prepare(node, node_folders_ / options_.nodes[node]);
+  return prepare(node, node_folders_ / options_.load.nodes[node]);
 }
 
 Program NodeFiles::prepare(std::uint32_t node, const std::string& path) {
-  logs_.try_emplace(node, log_folder_ / (options_.nodes[node] + ".log"));
+  logs_.try_emplace(node, log_folder_ / (options_.load.nodes[node] + ".log"));
   return program_.with_folder(path);
 }
 
 std::string NodeFiles::make_folder(std::uint32_t node) const {
-  const std::filesystem::path folder = node_folders_ / options_.nodes[node];
+  const std::filesystem::path folder = node_folders_ / options_.load.nodes[node];
   std::filesystem::create_directories(folder);
   return std::filesystem::canonical(folder);
 }
@@ -35,16 +35,17 @@ std::string NodeFiles::make_folder(std::uint32_t node) const {
 void NodeFiles::log(std::uint32_t node, std::string_view line, Time now) {
   context_.logged(node, {}, line, now);
   logs_.at(node).write_line(line);
-  if (options_.log_stderr) say("{}: {}\n", options_.nodes[node], line);
+  if (options_.environment.log_stderr) say("{}: {}\n", options_.load.nodes[node], line);
 }
 
 void NodeFiles::remove_folder(std::uint32_t node) const {
-  remove_tree(node_folders_ / options_.nodes[node]);
+  remove_tree(node_folders_ / options_.load.nodes[node]);
 }
 
 bool NodeFiles::has_own_file(std::uint32_t node) const {
   std::error_code error;
-  std::filesystem::recursive_directory_iterator entry(node_folders_ / options_.nodes[node], error);
+  std::filesystem::recursive_directory_iterator entry(node_folders_ / options_.load.nodes[node],
+                                                      error);
   for (; !error && entry != end(entry); entry.increment(error)) {
     if (!entry->is_directory(error)) return true;
   }

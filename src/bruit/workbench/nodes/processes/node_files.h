@@ -10,7 +10,7 @@
 #include "bruit/workbench/nodes/host.h"
 #include "bruit/workbench/nodes/processes/child_process.h"
 #include "bruit/workbench/nodes/processes/node_log.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

@@ -67,8 +67,8 @@ ProcessHost::ProcessHost(asio::io_context& io, const Program& program, const Tes
       lines_(options, context) {}
 
 void ProcessHost::start(const std::function<bool()>& go_on) {
-  allow_files_for_nodes(options_.nodes.size());
-  for (std::uint32_t i = 0; i < options_.nodes.size(); ++i) {
+  allow_files_for_nodes(options_.load.nodes.size());
+  for (std::uint32_t i = 0; i < options_.load.nodes.size(); ++i) {
     if (!go_on()) return;
     nodes_.push_back(launch(i));
   }
@@ -96,7 +96,7 @@ std::unique_ptr<ProcessHost::Node> ProcessHost::launch(std::uint32_t index) {
   *self = node.get();
   lines_.on_launch(index);
   if (node->process.child().is_run_by_sh()) {
-    report_run_by_sh(context_, index, program.path(), options_.strict, callbacks_.now());
+    report_run_by_sh(context_, index, program.path(), options_.policy.strict, callbacks_.now());
   }
   guardian_.watch(node->process.child().pid());
   return node;
@@ -172,9 +172,9 @@ void ProcessHost::restart(std::uint32_t index, Time) {
   try {
     dead_.push_back(std::exchange(nodes_[index], launch(index)));
   } catch (const std::exception& error) {
-    callbacks_.fail(
-        {fmt::format("node {} could not be restarted: {}", options_.nodes[index], error.what()),
-         index});
+    callbacks_.fail({fmt::format("node {} could not be restarted: {}", options_.load.nodes[index],
+                                 error.what()),
+                     index});
     return;
   }
   nodes_[index]->process.watch();
@@ -316,7 +316,7 @@ void ProcessHost::end_test(Node& node, std::string_view why,
                            std::optional<std::uint64_t> handled_packet) {
   if (stopped_) return;
   callbacks_.fail(
-      {fmt::format("node {} {}{}", options_.nodes[node.index], why, last_words(node.index)),
+      {fmt::format("node {} {}{}", options_.load.nodes[node.index], why, last_words(node.index)),
        node.index, /*is_timeout=*/false, handled_packet});
 }
 

@@ -21,11 +21,12 @@ constexpr std::size_t packet_header_size = 40;  // of IPv4 and TCP
 std::optional<std::string> obstacle_to_fixed_paths(const Program& program,
                                                    const TestOptions& options) {
   // The commands of an application are written for these hosts, which have such directories.
-  if (options.application) return sandbox::namespace_obstacle(options.application->directory + "/");
+  if (options.environment.application)
+    return sandbox::namespace_obstacle(options.environment.application->directory + "/");
   // A server with private files has its own /run, as a service has.
   return sandbox::namespace_obstacle(
       fmt::format("{}/ {} {}", std::filesystem::current_path().string(), program.command(),
-                  options.server_shares_files ? options.server : ""));
+                  options.environment.server_shares_files ? options.environment.server : ""));
 }
 
 }  // namespace
@@ -35,11 +36,14 @@ SocketHosts::SocketHosts(const Program& program, const TestOptions& options,
     : options_(options),
       context_(context),
       now_(now),
-      subnet_(options.subnet.empty() ? sandbox::Subnet() : sandbox::Subnet(options.subnet)),
+      subnet_(options.environment.subnet.empty() ? sandbox::Subnet()
+                                                 : sandbox::Subnet(options.environment.subnet)),
       random_(options.seed, socket_stream),
       traffic_(options, folder),
       why_paths_vary_(obstacle_to_fixed_paths(program, options)) {
-  if (!why_paths_vary_ || options.server.empty() || options.server_shares_files) return;
+  if (!why_paths_vary_ || options.environment.server.empty() ||
+      options.environment.server_shares_files)
+    return;
   throw std::runtime_error(
       fmt::format("The server cannot have private files, because {}. Use another directory, or add "
                   "--shared-files to run it on your real files.",
@@ -48,7 +52,7 @@ SocketHosts::SocketHosts(const Program& program, const TestOptions& options,
 
 sandbox::NetworkOptions SocketHosts::network_options() {
   sandbox::NetworkOptions network{
-      .names = options_.nodes,
+      .names = options_.load.nodes,
       .subnet = subnet_,
       .delay = [this](auto from, auto to, std::size_t size) { return delay(from, to, size); },
       .passage = [this](auto from, auto to) { return passage(from, to); },
@@ -69,19 +73,19 @@ sandbox::NetworkOptions SocketHosts::network_options() {
 
 void SocketHosts::place(std::uint32_t node, const std::string& directory,
                         sandbox::Sandbox::Options& sandbox) const {
-  const std::string& name = options_.nodes[node];
+  const std::string& name = options_.load.nodes[node];
   sandbox.host = {.index = node, .directory = directory};
   if (!why_paths_vary_) {
     sandbox.host->mount_point = fmt::format("{}/{}", sandbox::host_mount_directory, name);
   }
   sandbox.directory = why_paths_vary_ ? directory : sandbox.host->mount_point;
-  std::vector<std::string> addresses(options_.nodes.size());
+  std::vector<std::string> addresses(options_.load.nodes.size());
   for (std::uint32_t each = 0; each < addresses.size(); ++each) {
     addresses[each] = sandbox::ip_text(subnet_.ip_of_host(each));
   }
   sandbox.environment = {"BRUIT_NODE=" + name, "BRUIT_ADDRESS=" + addresses[node],
                          "BRUIT_DIR=" + sandbox.directory,
-                         fmt::format("BRUIT_NODES={}", fmt::join(options_.nodes, " ")),
+                         fmt::format("BRUIT_NODES={}", fmt::join(options_.load.nodes, " ")),
                          fmt::format("BRUIT_ADDRESSES={}", fmt::join(addresses, " "))};
 }
 

@@ -79,7 +79,8 @@ PacketRecord TrafficLog::record_of(const WirePacket& packet, Time now) {
                       .is_lost = packet.is_lost,
                       .order = packet.order,
                       .label = labels_.label_of(packet)};
-  if (options_.keeps_payloads) record.describe_payload(packet.bytes, packet.bytes.size());
+  if (options_.environment.keeps_payloads)
+    record.describe_payload(packet.bytes, packet.bytes.size());
   record.words = labels_.words_of(packet, record.label);
   return record;
 }
@@ -106,16 +107,17 @@ void TrafficLog::add_to_hash(const WirePacket& packet, Time now) {
 // A check of repeatability finds the first packet that differs by these lines.
 void TrafficLog::write_line(const WirePacket& packet, const PacketRecord& record) {
   constexpr std::array kinds{"connect", "accept", "data", "close", "reset", "datagram", "refusal"};
-  std::string line =
-      fmt::format("{:.6f} {}:{} > {}:{} {}{}", seconds_of(record.at), options_.nodes[packet.from],
-                  packet.source.port, options_.nodes[packet.to], packet.destination.port,
-                  packet.is_lost ? "lost " : "", kinds.at(static_cast<std::size_t>(packet.kind)));
+  std::string line = fmt::format(
+      "{:.6f} {}:{} > {}:{} {}{}", seconds_of(record.at), options_.load.nodes[packet.from],
+      packet.source.port, options_.load.nodes[packet.to], packet.destination.port,
+      packet.is_lost ? "lost " : "", kinds.at(static_cast<std::size_t>(packet.kind)));
   if (!packet.bytes.empty()) line += fmt::format(" {} ", packet.bytes.size());
-  if (options_.keeps_payloads) {
+  if (options_.environment.keeps_payloads) {
     append_escaped(line, packet.bytes);
   } else if (!packet.bytes.empty()) {
     line += record.name();
-    if (options_.check_repeat) line += " " + hidden_word(std::to_string(core::fnv1a(packet.bytes)));
+    if (options_.environment.check_repeat)
+      line += " " + hidden_word(std::to_string(core::fnv1a(packet.bytes)));
   }
   file_.write_line(line);
 }
@@ -175,8 +177,8 @@ void TrafficLog::save(Time load_began) const {
     for (const auto& [slot, bytes] : route.bytes_by_slot) {
       traffic.push_back(json::array{microseconds(Time(slot * traffic_slot)), bytes});
     }
-    routes.push_back(json::object{{"from", options_.nodes[std::get<0>(key)]},
-                                  {"to", options_.nodes[std::get<1>(key)]},
+    routes.push_back(json::object{{"from", options_.load.nodes[std::get<0>(key)]},
+                                  {"to", options_.load.nodes[std::get<1>(key)]},
                                   {"port", std::get<2>(key)},
                                   {"accepted", route.accepted},
                                   {"refused", route.refused},

@@ -1,7 +1,7 @@
 // TrafficLog: what went through the sockets of one test. It writes two files of the run:
 //
 //   packets.log       one line for each packet, with the time since the nodes started, and its
-//                     name or, with TestOptions::keeps_payloads, its bytes
+//                     name or, with EnvironmentOptions::keeps_payloads, its bytes
 //   connections.json  each connection and the traffic of each route, for the report
 #pragma once
 
@@ -17,7 +17,7 @@
 #include "bruit/sandbox/virtual_network.h"
 #include "bruit/workbench/nodes/processes/node_log.h"
 #include "bruit/workbench/nodes/segments/packet_labels.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/record/packet_records.h"
 
 namespace bruit::workbench {

@@ -8,8 +8,9 @@ namespace {
 // One round may put a message to and from each node into the queue at once, which is no congestion.
 Duration long_wait_of(const TestOptions& options) {
   constexpr Duration second = std::chrono::seconds(1);
-  if (options.capacity == 0) return second;
-  return second + 2 * static_cast<Duration::rep>(options.nodes.size()) * second / options.capacity;
+  if (options.environment.capacity == 0) return second;
+  return second + 2 * static_cast<Duration::rep>(options.load.nodes.size()) * second /
+                      options.environment.capacity;
 }
 
 Duration time_after(Time since, Time until) { return std::max(until, since) - since; }

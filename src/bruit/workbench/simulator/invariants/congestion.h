@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 

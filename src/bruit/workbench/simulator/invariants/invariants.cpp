@@ -41,19 +41,19 @@ std::uint64_t InvariantReport::total() const {
 
 Invariants::Invariants(const TestOptions& options, const Expectations& expectations,
                        const Scenario& scenario)
-    : names_(options.nodes),
-      cluster_(cluster_of(options)),
+    : names_(options.load.nodes),
+      cluster_(cluster_of(options.load)),
       expectations_(expectations),
-      has_journals_(options.journal_sync.has_value()),
-      deliveries_(options.nodes.size(), expectations.retention),
+      has_journals_(options.environment.journal_sync.has_value()),
+      deliveries_(options.load.nodes.size(), expectations.retention),
       congestion_(options),
-      nodes_(options.nodes.size()),
-      live_(static_cast<std::uint32_t>(options.nodes.size())) {
+      nodes_(options.load.nodes.size()),
+      live_(static_cast<std::uint32_t>(options.load.nodes.size())) {
   const bool tracks_components =
-      expectations.component_progress || options.nodes.size() <= component_nodes_max;
+      expectations.component_progress || options.load.nodes.size() <= component_nodes_max;
   if (!scenario.faults.empty() && tracks_components) faults_.emplace(options);
   if (is_open_cluster(options)) members_.emplace(names_);
-  if (members_ && options.keys) keys_.emplace(names_, *members_);
+  if (members_ && options.load.keys) keys_.emplace(names_, *members_);
 }
 
 void Invariants::rely_on_clients() {

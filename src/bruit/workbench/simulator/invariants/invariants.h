@@ -41,7 +41,7 @@
 #include "bruit/workbench/basics/node_statistics.h"
 #include "bruit/workbench/faults/fault_state.h"
 #include "bruit/workbench/history/cluster.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/simulator/invariants/congestion.h"
 #include "bruit/workbench/simulator/invariants/delivery_log.h"
 #include "bruit/workbench/simulator/invariants/members/key_checker.h"
@@ -229,7 +229,7 @@ class Invariants final : public EventLog {
   bool has_journals_;
   DeliveryLog deliveries_;                // of a fixed list
   std::optional<MemberChecker> members_;  // of an open cluster
-  std::optional<KeyChecker> keys_;        // with TestOptions::keys
+  std::optional<KeyChecker> keys_;        // with LoadOptions::keys
   MemberChecker::Report of_members_;
   CongestionCheck congestion_;
   std::vector<Element> elements_;

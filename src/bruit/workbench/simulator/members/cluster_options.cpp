@@ -42,7 +42,7 @@ ClusterOptions draw_cluster_options(const TestOptions& test, core::RoundsOptions
   const bool retentions_differ = random.chance(0.5);
   // Half of the clusters have journals on all machines, a quarter on none, and a quarter on some.
   const double journal_share = random.chance(0.5) ? 1 : 0.5 * static_cast<double>(random.below(2));
-  for (std::size_t node = 0; node < test.nodes.size(); ++node) {
+  for (std::size_t node = 0; node < test.load.nodes.size(); ++node) {
     ClusterOptions::Machine machine{.rounds = rounds};
     if (retentions_differ) machine.rounds.retention = draw_retention(random, entry_bytes);
     if (random.chance(journal_share)) machine.journal_sync = draw_milliseconds(random, 1, 7);
@@ -92,22 +92,23 @@ core::keys::Options draw_key_options(const TestOptions& test) {
 }  // namespace
 
 ClusterOptions cluster_options(const TestOptions& test, const core::RoundsOptions& rounds) {
-  if (test.random_options) {
+  if (test.environment.random_options) {
     ClusterOptions cluster = draw_cluster_options(test, rounds);
     draw_hub_avoidance(test, cluster);
-    if (test.keys) cluster.keys = draw_key_options(test);
+    if (test.load.keys) cluster.keys = draw_key_options(test);
     constexpr std::uint64_t seeds_stream = 59;
-    cluster.shares_one_name = test.keys && Random(test.seed, seeds_stream).chance(0.4);
+    cluster.shares_one_name = test.load.keys && Random(test.seed, seeds_stream).chance(0.4);
     constexpr std::uint64_t patience_stream = 65;
     Random patience(test.seed, patience_stream);
     if (patience.chance(0.5)) cluster.key_wait_max = draw_milliseconds(patience, 100, 6);
     if (patience.chance(0.5)) cluster.write_timeout = draw_milliseconds(patience, 500, 4);
     return cluster;
   }
-  const ClusterOptions::Machine machine{.rounds = rounds, .journal_sync = test.journal_sync};
-  return {.machines = std::vector(test.nodes.size(), machine),
-          .remove_after = test.remove_after,
-          .keys = test.keys ? std::optional(core::keys::Options{}) : std::nullopt};
+  const ClusterOptions::Machine machine{.rounds = rounds,
+                                        .journal_sync = test.environment.journal_sync};
+  return {.machines = std::vector(test.load.nodes.size(), machine),
+          .remove_after = test.environment.remove_after,
+          .keys = test.load.keys ? std::optional(core::keys::Options{}) : std::nullopt};
 }
 
 }  // namespace bruit::workbench

@@ -7,7 +7,7 @@
 
 #include "bruit/core/keys/options.h"
 #include "bruit/core/strategy_options.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {
 
@@ -29,11 +29,11 @@ struct ClusterOptions {
   std::optional<Duration> key_wait_max{}, write_timeout{};
 };
 
-// Returns the options that `test` and `rounds` give. With TestOptions::random_options the seed
-// determines the retention, the journals, `remove_after`, the sizes of values and messages, and the
-// number of origins that an exchange lists, the limits of the keys' messages, the seeds, how
-// long a member waits for keys and for its journal, and which members avoid the hub. A machine's
-// options do not depend on later machines.
+// Returns the options that `test` and `rounds` give. With EnvironmentOptions::random_options the
+// seed determines the retention, the journals, `remove_after`, the sizes of values and messages,
+// and the number of origins that an exchange lists, the limits of the keys' messages, the seeds,
+// how long a member waits for keys and for its journal, and which members avoid the hub. A
+// machine's options do not depend on later machines.
 ClusterOptions cluster_options(const TestOptions& test, const core::RoundsOptions& rounds);
 
 }  // namespace bruit::workbench

@@ -38,7 +38,7 @@ MemberHost::MemberHost(ClusterOptions options, const TestOptions& test, HostCont
       key_workload_(test.seed),
       machines_(options_.machines.size()),
       connections_(static_cast<std::uint32_t>(machines_.size())) {
-  scatter(machines_, test.seed, test.start_spread);
+  scatter(machines_, test.seed, test.environment.start_spread);
 }
 
 MemberHost::Process& MemberHost::process_of(std::uint32_t node) {

@@ -33,9 +33,9 @@ struct ReadAfterWrite {
 
 class IgnoredWriteFinder {
  public:
-  IgnoredWriteFinder(const TestOptions& options, std::span<const ClientCall> calls,
+  IgnoredWriteFinder(const LoadOptions& load, std::span<const ClientCall> calls,
                      const MessageFlow& flow, std::span<const Outage> outages)
-      : options_(options), flow_(flow), outages_(outages), nodes_(options.nodes.size()) {
+      : load_(load), flow_(flow), outages_(outages), nodes_(load.nodes.size()) {
     for (const ClientCall& call : calls) index_writes(call);
     for (const ClientCall& call : calls) {
       if (call.is_ok()) examine(call);
@@ -112,7 +112,7 @@ class IgnoredWriteFinder {
   // A register may also hold a concurrent write, or any write of another node.
   bool ignores(const CallStep& read, const CallStep& write) const {
     if (returns(read, write)) return false;
-    if (options_.workload == Workload::txn_list_append || read.value().is_nil()) return true;
+    if (load_.workload == Workload::txn_list_append || read.value().is_nil()) return true;
     const ClientCall* const writer = writer_of(read.key(), read.value());
     return writer != nullptr && writer->node == read.call->node && writer->is_ok() &&
            writer->precedes(*write.call);
@@ -156,7 +156,7 @@ class IgnoredWriteFinder {
     const std::string origin =
         read.call == write.call
             ? fmt::format("the same transaction had written {}", to_string(write.value()))
-            : fmt::format("{} had acknowledged a write of {} {}", options_.nodes[write.call->node],
+            : fmt::format("{} had acknowledged a write of {} {}", load_.nodes[write.call->node],
                           to_string(write.value()), at_time(write.call->completion->time));
     return fmt::format("key {} was read as {} {}, although {}", excerpt(to_string(read.key())),
                        read.value().is_nil() ? "null" : excerpt(to_string(read.value())),
@@ -209,7 +209,7 @@ class IgnoredWriteFinder {
     const Duration length_min = seconds(node.has_returned_foreign ? 10 : is_isolated ? 1 : 2);
     const auto evidence = is_isolated ? misses : with_chains(misses);
     if (!is_lasting(evidence, is_isolated ? 3 : 10, length_min)) return;
-    const std::string& name = options_.nodes[index];
+    const std::string& name = load_.nodes[index];
     const std::string period =
         node.has_returned_foreign
             ? fmt::format("In the last {:.0f} s, {}",
@@ -228,7 +228,7 @@ class IgnoredWriteFinder {
                            "writes, and that the receiver applies them")});
   }
 
-  const TestOptions& options_;
+  const LoadOptions& load_;
   const MessageFlow& flow_;
   std::span<const Outage> outages_;
   std::vector<Node> nodes_;
@@ -238,10 +238,10 @@ class IgnoredWriteFinder {
 
 }  // namespace
 
-void find_ignored_writes(const TestOptions& options, std::span<const ClientCall> calls,
+void find_ignored_writes(const LoadOptions& load, std::span<const ClientCall> calls,
                          const MessageFlow& flow, std::span<const Outage> outages,
                          Findings& findings) {
-  IgnoredWriteFinder(options, calls, flow, outages).add_to(findings);
+  IgnoredWriteFinder(load, calls, flow, outages).add_to(findings);
 }
 
 }  // namespace bruit::workbench

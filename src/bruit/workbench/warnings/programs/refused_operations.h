@@ -5,7 +5,7 @@
 #include <functional>
 #include <span>
 
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/warnings/conduct.h"
 #include "bruit/workbench/warnings/programs/client_calls.h"
 

@@ -51,9 +51,9 @@ std::vector<std::string> data_named_by(const Op& op, const ElementTable& element
 
 class SharedStateFinder {
  public:
-  SharedStateFinder(const TestOptions& options, std::span<const ClientCall> calls,
+  SharedStateFinder(const LoadOptions& load, std::span<const ClientCall> calls,
                     const MessageFlow& flow, Findings& findings)
-      : options_(options), calls_(calls), flow_(flow), findings_(findings) {}
+      : load_(load), calls_(calls), flow_(flow), findings_(findings) {}
 
   // The newest foreign value of a read has had the least time to arrive.
   void examine_unique_values(const ElementTable& elements) {
@@ -84,9 +84,9 @@ class SharedStateFinder {
 
   // Only the final reads of a counter are known to be correct.
   void examine_counter() {
-    std::vector<std::pair<std::int64_t, std::int64_t>> own_range(options_.nodes.size());
-    std::vector<const ClientCall*> last_increment(options_.nodes.size());
-    bool needs_every_addition = options_.workload == Workload::g_counter;
+    std::vector<std::pair<std::int64_t, std::int64_t>> own_range(load_.nodes.size());
+    std::vector<const ClientCall*> last_increment(load_.nodes.size());
+    bool needs_every_addition = load_.workload == Workload::g_counter;
     for (const ClientCall& call : calls_) {
       const auto* const number = call.completion->edn().get_if<std::int64_t>();
       if (number == nullptr) continue;
@@ -134,10 +134,10 @@ class SharedStateFinder {
 
   void expect_chain(const ClientCall& write, const ClientCall& read, const std::string& datum) {
     if (!lacks_chain(write, read)) return;
-    const std::string& writer = options_.nodes[write.node];
+    const std::string& writer = load_.nodes[write.node];
     add(read, datum,
         fmt::format("{} was given it {} and no messages led from {} to {} in between", writer,
-                    at_time(write.invocation->time), writer, options_.nodes[read.node]));
+                    at_time(write.invocation->time), writer, load_.nodes[read.node]));
   }
 
   // Reports at most one of the `writes`, which may be null.
@@ -163,7 +163,7 @@ class SharedStateFinder {
     });
   }
 
-  const TestOptions& options_;
+  const LoadOptions& load_;
   std::span<const ClientCall> calls_;
   const MessageFlow& flow_;
   Findings& findings_;
@@ -171,14 +171,14 @@ class SharedStateFinder {
 
 }  // namespace
 
-void find_shared_state(const TestOptions& options, const History& history,
+void find_shared_state(const LoadOptions& load, const History& history,
                        std::span<const ClientCall> calls, const MessageFlow& flow,
                        Findings& findings) {
-  if (options.nodes.size() < 2) return;
-  SharedStateFinder finder(options, calls, flow, findings);
-  if (options.workload == Workload::g_counter || options.workload == Workload::pn_counter) {
+  if (load.nodes.size() < 2) return;
+  SharedStateFinder finder(load, calls, flow, findings);
+  if (load.workload == Workload::g_counter || load.workload == Workload::pn_counter) {
     finder.examine_counter();
-  } else if (options.workload == Workload::lin_kv) {
+  } else if (load.workload == Workload::lin_kv) {
     finder.examine_registers();
   } else {
     finder.examine_unique_values(history.elements);

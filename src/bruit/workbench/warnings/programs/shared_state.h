@@ -4,7 +4,7 @@
 
 #include <span>
 
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/warnings/conduct.h"
 #include "bruit/workbench/warnings/programs/client_calls.h"
 #include "bruit/workbench/warnings/programs/message_flow.h"
@@ -14,7 +14,7 @@ namespace bruit::workbench {
 // Adds Conduct::shared_state for each node that returned another node's data before any chain of
 // messages could have carried it. The history must be valid, or a wrong read could look like that.
 // It examines a bounded sample of the reads.
-void find_shared_state(const TestOptions& options, const History& history,
+void find_shared_state(const LoadOptions& load, const History& history,
                        std::span<const ClientCall> calls, const MessageFlow& flow,
                        Findings& findings);
 
