@@ -42,6 +42,7 @@
 #include "bruit/workbench/history/results_text.h"
 #include "bruit/workbench/report/report.h"
 #include "bruit/workbench/runs/test_run.h"
+#include "bruit/workbench/simulator/simulated_run.h"
 #include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {

@@ -22,11 +22,12 @@
 #include "bruit/workbench/nodes/library_host.h"
 #include "bruit/workbench/report/explanation_text.h"
 #include "bruit/workbench/report/read_run.h"
+#include "bruit/workbench/report/report.h"
 #include "bruit/workbench/report/run_record.h"
 #include "bruit/workbench/runs/strategy_jobs.h"
-#include "bruit/workbench/runs/test_run.h"
 #include "bruit/workbench/simulator/explore.h"
 #include "bruit/workbench/simulator/shrink.h"
+#include "bruit/workbench/simulator/simulated_run.h"
 #include "bruit/workbench/simulator/simulation_batch.h"
 #include "bruit/workbench/warnings/conduct.h"
 #include "bruit/workbench/workloads/txn_generator.h"
@@ -245,7 +246,8 @@ std::optional<SmallCase> Simulation::shrink(std::uint64_t seed) const {
 }
 
 Recorded Simulation::record(std::uint64_t seed, const std::filesystem::path& store) const {
-  const auto run = workbench::run_simulated_test(options_of(*this, seed), store, {}, nullptr);
+  const auto run = workbench::run_simulated_test(options_of(*this, seed), store, {}, nullptr,
+                                                 {.write_report = workbench::report::write_report});
   if (!run.store_error.empty()) throw std::runtime_error(run.store_error);
   return {.folder = run.folder, .report = *run.report, .explanation = explain(run)};
 }

@@ -15,8 +15,7 @@ TEST(TestRun, BeginsNothingAfterAnInterrupt) {
   std::string store = (std::filesystem::temp_directory_path() / "bruit-run-XXXXXX").string();
   ASSERT_NE(::mkdtemp(store.data()), nullptr);
   const std::atomic<bool> stop = true;
-  const TestRun run =
-      run_test(TestOptions(), Program("/bin/cat", {}), store, {}, &stop, {.report = false});
+  const TestRun run = run_test(TestOptions(), Program("/bin/cat", {}), store, {}, &stop);
   ASSERT_TRUE(run.early_end);
   EXPECT_EQ(run.early_end->kind, EarlyEnd::Kind::interrupt);
   EXPECT_TRUE(std::filesystem::is_empty(run.folder / "node-logs"));

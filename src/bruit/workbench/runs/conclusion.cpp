@@ -15,7 +15,6 @@
 #include "bruit/workbench/judge/judge.h"
 #include "bruit/workbench/judge/results.h"
 #include "bruit/workbench/record/record_file.h"
-#include "bruit/workbench/report/report.h"
 #include "bruit/workbench/runs/jepsen_log.h"
 #include "bruit/workbench/runs/run_tables.h"
 #include "bruit/workbench/runs/server_verdict.h"
@@ -24,10 +23,10 @@ namespace bruit::workbench {
 namespace {
 
 // Which of the lost values no strategy could have saved.
-void find_dead(std::optional<SetFullResult>& values, const Invariants& checker) {
+void find_dead(std::optional<SetFullResult>& values, const Simulated& simulated) {
   if (!values) return;
   std::copy_if(values->lost.begin(), values->lost.end(), std::back_inserter(values->died),
-               [&](ElementId element) { return checker.has_died(element); });
+               simulated.has_died);
 }
 
 class Conclusion {
@@ -63,7 +62,7 @@ class Conclusion {
   void conclude(TestRun& run, EdnMap extra, const Simulated* simulated) {
     const TestOptions& options = engine_.options();
     CheckerResults checked = check_run(engine_);
-    if (simulated != nullptr) find_dead(checked.workload.set_full, simulated->checker);
+    if (simulated != nullptr) find_dead(checked.workload.set_full, *simulated);
     const std::vector<Finding> conduct = find_conduct(checked);
     Policy policy = policy_of(options.policy);
     policy.is_complete =
@@ -76,7 +75,7 @@ class Conclusion {
     evidence.outages = conduct_.outages();
     evidence.is_repeatable = virtual_time && virtual_time->obstacles.empty();
     evidence.observations = observations_;
-    if (simulated != nullptr) evidence.broken_invariants = simulated->invariants.told;
+    if (simulated != nullptr) evidence.broken_invariants = simulated->violations;
     if (sees_all_messages()) {
       evidence.stale_cause = stale_cause_of(engine_, checked, programs_->stale.replies());
     }
@@ -265,11 +264,11 @@ class Conclusion {
       if (simulated != nullptr) hash = simulated->trace_hash;
       if (run.timing.virtual_time) hash = run.timing.virtual_time->trace_hash;
       trace->finish(passed,
-                    simulated != nullptr ? simulated->invariants.told : std::vector<Violation>(),
+                    simulated != nullptr ? simulated->violations : std::span<const Violation>(),
                     hash);
     }
     write_timed_log(run.verdict);
-    if (recording_.report) run.report = report::write_report(run.folder);
+    if (recording_.write_report) run.report = recording_.write_report(run.folder);
   }
 
   const Engine& engine_;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -16,9 +17,9 @@
 #include "bruit/workbench/judge/stale_cause.h"
 #include "bruit/workbench/record/test_record.h"
 #include "bruit/workbench/runs/test_run.h"
-#include "bruit/workbench/simulator/invariants/invariants.h"
 #include "bruit/workbench/trace/timed_log.h"
 #include "bruit/workbench/trace/trace_writer.h"
+#include "bruit/workbench/trace/violation.h"
 #include "bruit/workbench/warnings/conduct_log.h"
 #include "bruit/workbench/warnings/programs/tracebacks.h"
 
@@ -49,8 +50,8 @@ class TraceFile {
 
 // What only simulated nodes tell.
 struct Simulated {
-  const Invariants& checker;
-  InvariantReport invariants;
+  std::function<bool(ElementId)> has_died;  // with its only holder, so that no node could save it
+  std::span<const Violation> violations;    // of the invariants
   std::uint64_t trace_hash = 0;
   bool runs_strategy = true;  // as in SimulationOptions
 };

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <string>
 
-#include "bruit/workbench/runs/test_run.h"
 #include "bruit/workbench/simulator/shrink.h"
+#include "bruit/workbench/simulator/simulated_run.h"
 #include "bruit/workbench/simulator/time_needed.h"
 #include "bruit/workbench/trace/fate_log.h"
 #include "bruit/workbench/trace/load_log.h"
@@ -78,7 +78,7 @@ TestJobs::Done StrategyJobs::run(const HuntCase& test, std::uint64_t ticket) con
                       .may_be_slowness = true});
   done.record.seen.clients.load = load.take();
   // Once more, since few runs fail and only those are worth files.
-  if (!folder_.empty()) done.folder = run_simulated_test(options, folder_, {}, nullptr, {.report = false}).folder;
+  if (!folder_.empty()) done.folder = run_simulated_test(options, folder_, {}, nullptr).folder;
   return done;
 }
 

@@ -1,13 +1,11 @@
 #include "bruit/workbench/runs/test_run.h"
 
-#include <fmt/format.h>
 
 #include <chrono>
 #include <memory>
 #include <optional>
 #include <utility>
 
-#include "bruit/workbench/engine/virtual_time.h"
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/options/application.h"
 #include "bruit/workbench/runs/check_control.h"
@@ -15,8 +13,6 @@
 #include "bruit/workbench/runs/endless_retries.h"
 #include "bruit/workbench/runs/repeat_check.h"
 #include "bruit/workbench/runs/sandboxed_run.h"
-#include "bruit/workbench/simulator/invariants/invariants.h"
-#include "bruit/workbench/simulator/time_needed.h"
 #include "bruit/workbench/trace/fate_log.h"
 #include "bruit/workbench/trace/packet_printer.h"
 #include "bruit/workbench/trace/trace_hash.h"
@@ -24,21 +20,6 @@
 
 namespace bruit::workbench {
 namespace {
-
-// Nothing if no flag asks for it.
-std::unique_ptr<EventLog> packet_printer(const TestOptions& options) {
-  if (!options.environment.log_net_send && !options.environment.log_net_recv) return nullptr;
-  return std::make_unique<PacketPrinter>(options);
-}
-
-std::vector<std::string> texts_of(const InvariantReport& report) {
-  std::vector<std::string> texts;
-  texts.reserve(report.told.size());
-  for (const Violation& violation : report.told) {
-    texts.push_back(describe(violation));
-  }
-  return texts;
-}
 
 // {"gossip" {:sent 24 :cut 2}, ..}
 Edn edn_of_fates(const MessageFates& fates) {
@@ -60,15 +41,6 @@ Edn edn_of_effects(const LinkEffects& effects) {
   return counts;
 }
 
-Edn edn_of_invariants(const InvariantReport& report) {
-  EdnVector told;
-  for (std::string& text : texts_of(report)) told.items.push_back(std::move(text));
-  return Edn::map({{"valid?", report.total() == 0},
-                   {"count", report.total()},
-                   {"gaps", report.gaps},
-                   {"violations", Edn(std::move(told))}});
-}
-
 }  // namespace
 
 TestRun run_test(const TestOptions& options, const Program& program,
@@ -77,7 +49,7 @@ TestRun run_test(const TestOptions& options, const Program& program,
                  const std::atomic<bool>* stop, const Recording& recording) {
   const Store store =
       Store::create(root, to_string(options.load.workload), std::chrono::system_clock::now());
-  const auto printer = packet_printer(options);
+  const auto printer = make_packet_printer(options);
   ConductLog conduct(options);
   EventLogs logs;
   Engine engine(options, &logs);
@@ -137,49 +109,6 @@ TestRun run_test(const TestOptions& options, const Program& program,
     seen.waited_for_timers = run.timing.skipping->waited_for_timers();
   }
   conclude_test(run, std::move(observed), std::move(extra), store, recording, trace);
-  return run;
-}
-
-TestRun run_simulated_test(const SimulationOptions& simulation, const std::filesystem::path& root,
-                           const std::function<void(const Progress&)>& on_progress,
-                           const std::atomic<bool>* stop, const Recording& recording) {
-  const TestOptions& options = simulation.test;
-  const Store store =
-      Store::create(root, to_string(options.load.workload), std::chrono::system_clock::now());
-  const auto printer = packet_printer(options);
-  TraceHash hash;
-  ConductLog conduct(options);
-  EventLogs logs;
-  Engine engine(with_recovery(simulation), &logs);
-  Invariants invariants(options, expectations_of(simulation), engine.scenario());
-  std::optional<TraceFile> trace;
-  if (recording.trace) logs.add(trace.emplace(store, engine.options()).log());
-  logs.add(&hash);
-  logs.add(&invariants);
-  logs.add(&conduct);
-  logs.add(printer.get());
-
-  TestRun run;
-  run.timing.launched = std::chrono::system_clock::now();
-  const auto host = make_watched_host(simulation, engine, invariants);
-  run_virtual(engine, *host, [&] {
-    if (on_progress) on_progress(engine.progress(engine.now()));
-    if (stop != nullptr && *stop) engine.end_early({EarlyEnd::Kind::interrupt, "a signal"});
-  });
-  run.timing.ended = std::chrono::system_clock::now();
-  const Simulated simulated{
-      .checker = invariants,
-      .invariants = invariants.finish(host->statistics(), engine.history().elements, engine.now()),
-      .trace_hash = hash.value(),
-      .runs_strategy = simulation.runs_strategy};
-  EdnMap extra;
-  if (!simulation.host) {
-    extra.set("strategy", std::string(core::to_string(simulation.strategy.kind)));
-  }
-  extra.set("trace-hash", fmt::format("{:016x}", simulated.trace_hash));
-  extra.set("invariants", edn_of_invariants(simulated.invariants));
-  conclude_test(run, {.engine = engine, .conduct = conduct, .simulated = &simulated},
-                std::move(extra), store, recording, trace);
   return run;
 }
 

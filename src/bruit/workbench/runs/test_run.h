@@ -1,5 +1,5 @@
-// TestRun: one test, from its options to its results on disk. What `bruit test` and `bruit
-// challenge` do, with node processes in real time or with strategies in virtual time.
+// TestRun: one test, from its options to its results on disk. It is what `bruit test` and `bruit
+// challenge` do with programs.
 #pragma once
 
 #include <atomic>
@@ -17,7 +17,6 @@
 #include "bruit/workbench/record/verdict.h"
 #include "bruit/workbench/runs/real_time.h"
 #include "bruit/workbench/runs/storm_guard.h"
-#include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench {
 
@@ -36,7 +35,8 @@ struct TestRun {
 // What is kept of a run besides its results and history.
 struct Recording {
   bool trace = true;   // trace.jsonl.gz: every message and event, some 20 bytes for each message
-  bool report = true;  // report.html
+  // If it is set, it writes report.html into the run's directory, and returns that file.
+  std::function<std::filesystem::path(const std::filesystem::path&)> write_report{};
   // The name of a challenge, which goes into the results: its limits stand in the report.
   std::string_view challenge{};
   // What people call the run, for the list of runs; may be empty.
@@ -57,12 +57,5 @@ TestRun run_test(const TestOptions& options, const Program& program,
                  const std::filesystem::path& store,
                  const std::function<void(const Progress&)>& on_progress,
                  const std::atomic<bool>* stop, const Recording& recording = {});
-
-// The same in virtual time, with nodes in this process: milliseconds. The results also say what
-// simulation.h checks beyond Maelstrom, and the trace hash. There are no node logs. Ends early, as
-// by an interrupt, once `stop` (may be null) is true.
-TestRun run_simulated_test(const SimulationOptions& options, const std::filesystem::path& store,
-                           const std::function<void(const Progress&)>& on_progress,
-                           const std::atomic<bool>* stop, const Recording& recording = {});
 
 }  // namespace bruit::workbench

@@ -1,6 +1,7 @@
 // PacketPrinter: `--log-net-send` and `--log-net-recv`, every message on stderr as it happens.
 #pragma once
 
+#include <memory>
 #include <optional>
 
 #include "bruit/workbench/options/test_options.h"
@@ -24,5 +25,11 @@ class PacketPrinter : public EventLog {
   const TestOptions& options_;
   std::optional<BodyWriter> bodies_;  // from on_start() on
 };
+
+// Returns null unless the options ask for one.
+inline std::unique_ptr<EventLog> make_packet_printer(const TestOptions& options) {
+  if (!options.environment.log_net_send && !options.environment.log_net_recv) return nullptr;
+  return std::make_unique<PacketPrinter>(options);
+}
 
 }  // namespace bruit::workbench
