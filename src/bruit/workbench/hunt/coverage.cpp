@@ -9,6 +9,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_state.h"
+#include "bruit/workbench/hunt/subjects/subject.h"
 
 namespace bruit::workbench {
 namespace {
@@ -104,7 +105,8 @@ void count_stage(const HuntCase& test, const TestOutcome& outcome, HuntProgress&
 
 // Such a round has tried all that its pilot offers, however few tests that took.
 bool has_finished_round(const HuntPlan& plan, const HuntProgress& progress) {
-  return !plan.has_random_tests() && !plan.faults.empty() && progress.rounds.finished > 0;
+  return make_subject(plan)->round_shape().is_exhaustive && !plan.faults.empty() &&
+         progress.rounds.finished > 0;
 }
 
 }  // namespace

@@ -6,6 +6,10 @@
 
 namespace bruit::workbench {
 
+bool HuntPlan::strikes_only_disks() const {
+  return has_directories && !faults.empty() && std::ranges::all_of(faults, strikes_disk);
+}
+
 HuntCase blank_case(const HuntPlan& plan, std::uint32_t nodes) {
   return {.workload = plan.workload,
           .nodes = plan.has_fixed_node_count ? plan.nodes_most : nodes,

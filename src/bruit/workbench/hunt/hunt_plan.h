@@ -86,8 +86,8 @@ struct HuntPlan {
   bool allows(FaultKind kind) const { return std::ranges::count(faults, kind) > 0; }
   // Whether a test can repeat the run of another exactly, and may differ from a challenge.
   bool can_aim() const { return virtual_time && !challenge; }
-  // Whether the search can draw a load of its own.
-  bool has_random_tests() const { return workload != Workload::application; }
+  // Whether each of its faults matters only for what the nodes keep on their disks.
+  bool strikes_only_disks() const;
   // Whether the kind has no effect on a single node. A delay also affects the messages of services,
   // but a host with sockets talks to itself without one.
   bool needs_peers(FaultKind kind) const {

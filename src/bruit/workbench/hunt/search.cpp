@@ -74,7 +74,7 @@ bool HuntSearch::may_be_unready() const {
 }
 
 bool HuntSearch::needs_probe() const {
-  return plan_.can_aim() && plan_.has_random_tests() && !has_probed_ &&
+  return sequence_.subject().needs_time_scale() && !has_probed_ &&
          (plan_.has_servers || may_be_unready() ||
           sequence_.drawn() >= limits_.tests_before_probes);
 }

@@ -19,35 +19,16 @@ namespace {
 
 using PlannedTests = std::vector<PlannedTest>;
 
-// Random tests fill a round up to this size.
-constexpr std::size_t round_size_with_random_tests = 16;
-// Without them, uniform moments do. A small program has few sites, but each kind needs some tests.
-constexpr std::size_t strikes_per_round_min = 20;
-constexpr std::size_t strikes_per_kind_min = 4;
-
 // The streams of the opening and of the other strikes. Those of pilots lie below.
 constexpr std::uint64_t opening_stream = 2 * first_aimed_stream;
 constexpr std::uint64_t strike_stream = 3 * first_aimed_stream;
-
-// Pilots and crossing transactions share the numbers of their streams.
-std::uint64_t number_in_round(const SearchState& state, std::uint64_t place) {
-  return state.round * round_size_with_random_tests + place;
-}
-
-bool strikes_only_disks(const HuntPlan& plan) {
-  return plan.has_directories && !plan.faults.empty() &&
-         std::ranges::all_of(plan.faults, strikes_disk);
-}
 
 bool has_pilots(const SearchState& state) { return state.subject->has_pilots(); }
 bool has_faults(const SearchState& state) {
   return state.plan.can_aim() && !state.plan.faults.empty();
 }
-bool has_random_tests(const SearchState& state) { return state.plan.has_random_tests(); }
-bool has_aged_pilots(const SearchState& state) {
-  return has_pilots(state) && has_random_tests(state) && state.plan.has_directories &&
-         std::ranges::any_of(state.plan.faults, strikes_disk);
-}
+bool has_aged_pilots(const SearchState& state) { return state.subject->has_aged_pilots(); }
+bool is_filled(const SearchState& state) { return state.shape.filled_size > 0; }
 bool has_crossings(const SearchState& state) {
   return state.plan.can_aim() && has_transactions(state.plan.workload);
 }
@@ -97,13 +78,13 @@ PlannedTests plan_other_pilot(SearchState& state) {
              !can_afford(plan, shape.changes)) {
     return {};
   }
-  return {[&plan, number = number_in_round(state, 0), shape] {
+  return {[&plan, number = number_in_round(state.round, 0), shape] {
     return draw_cluster_pilot(plan, number, shape);
   }};
 }
 
 PlannedTests plan_pilot(SearchState& state) {
-  const std::uint64_t number = has_random_tests(state) ? number_in_round(state, 1) : state.round;
+  const std::uint64_t number = state.subject->pilot_number(state.round);
   return {[&subject = *state.subject, number] { return subject.draw_pilot(number); }};
 }
 
@@ -115,9 +96,9 @@ PlannedTests plan_crossings(SearchState& state) {
   const HuntPlan& plan = state.plan;
   const bool are_frequent = plan.sockets && (!plan.are_faults_requested || plan.faults.empty());
   PlannedTests tests;
-  for (std::uint64_t place = first_place; place < round_size_with_random_tests;
-       place += are_frequent ? frequent_gap : round_size_with_random_tests) {
-    tests.emplace_back([&plan, number = number_in_round(state, place)] {
+  for (std::uint64_t place = first_place; place < cluster_round_size;
+       place += are_frequent ? frequent_gap : cluster_round_size) {
+    tests.emplace_back([&plan, number = number_in_round(state.round, place)] {
       return draw_crossing_transactions(plan, number);
     });
   }
@@ -146,7 +127,8 @@ Opening draw_opening(const SearchSubject& subject, const Pilot* latest, std::uin
   Random random(subject.plan().seed, opening_stream + round);
   const std::optional<Pilot> pilot = subject.pilot_of_opening(latest, round);
   Opening opening = pilot ? opening_tests(subject, *pilot, random) : Opening();
-  if (subject.plan().has_random_tests()) {
+  // Without lanes, the rest of the opening has no other tests with which it could take turns.
+  if (subject.round_shape().order == RoundShape::Order::rows) {
     std::ranges::move(std::exchange(opening.rest, {}), std::back_inserter(opening.first));
   }
   return opening;
@@ -171,10 +153,9 @@ PlannedTests plan_rest_of_opening(SearchState& state) {
   return planned_once(state, std::move(state.rest_of_opening));
 }
 
-// Beside random tests, the sites of all pilots take turns in `share` tests. Otherwise the round
-// strikes each site of its own pilot.
+// A round that is not exhaustive has `share` such tests.
 PlannedTests aim_at(SearchState& state, SiteFilter filter, std::size_t share = 0) {
-  if (!has_random_tests(state)) {
+  if (state.shape.is_exhaustive) {
     if (!state.pilot) return {};
     return planned_once(
         state, aim_at_each_site(*state.subject, *state.pilot, filter, state.moments, state.random));
@@ -238,27 +219,26 @@ bool is_at_call_or_killed_sync(StrikePlace place, const StrikeMoment& moment) {
   return is_at_call(place, moment) || place == StrikePlace::killed_sync;
 }
 
-// Random tests hardly ever meet a sync, so a search of nothing else leaves them little. Plain
-// crashes spend the first round on replies. Both aims find an early acknowledgement, and a crash
-// just after the reply shrinks better. A finding that needs both a kill and a power cut is harder
-// to read, so the single faults get two rounds first.
+// Plain crashes spend the first round on replies. Both aims find an early acknowledgement, and a
+// crash just after the reply shrinks better.
 PlannedTests plan_disk_calls(SearchState& state) {
-  constexpr std::uint64_t first_round_with_kills = 2;
   constexpr std::size_t share_alone = 8;
   const HuntPlan& plan = state.plan;
-  std::size_t share = strikes_only_disks(plan) ? share_alone : usual_share;
+  std::size_t share = plan.strikes_only_disks() ? share_alone : usual_share;
   if (crash_kinds_of(plan).empty()) share += usual_share;
   if (state.round == 0 && std::ranges::none_of(plan.faults, is_disk_kind)) share = 0;
-  const bool has_killed_syncs = !has_random_tests(state) || state.round >= first_round_with_kills;
+  const bool has_killed_syncs = state.round >= state.shape.first_round_with_killed_syncs;
   return aim_at(state, has_killed_syncs ? is_at_call_or_killed_sync : is_at_call, share);
 }
 
 PlannedTests plan_uniform(SearchState& state) {
   constexpr std::size_t aimed_tests_for_each = 4;
+  constexpr std::size_t strikes_per_kind_min = 4;
   std::vector<FaultKind> kinds = state.plan.faults;
   std::erase_if(kinds, needs_sockets);
-  if (has_random_tests(state) || !state.pilot || kinds.empty()) return {};
-  const std::size_t size_min = std::max(strikes_per_round_min, strikes_per_kind_min * kinds.size());
+  if (state.shape.strikes_min == 0 || !state.pilot || kinds.empty()) return {};
+  const std::size_t size_min =
+      std::max(state.shape.strikes_min, strikes_per_kind_min * kinds.size());
   const std::size_t aimed = count_of_outages(state);
   const std::size_t count =
       std::max(aimed / aimed_tests_for_each, size_min - std::min(size_min, aimed));
@@ -285,8 +265,8 @@ PlannedTests plan_setup(SearchState& state) {
 }
 
 PlannedTests plan_random(SearchState& state) {
-  return PlannedTests(round_size_with_random_tests -
-                      std::min(state.planned, round_size_with_random_tests - 1));
+  const std::size_t size = state.shape.filled_size;
+  return PlannedTests(size - std::min(state.planned, size - 1));
 }
 
 // A request that crosses the FIN of an idle connection needs the test that has shown that FIN.
@@ -334,24 +314,27 @@ constexpr auto stage_table = std::to_array<StageRow>({
     {SearchStage::aimed, Awaits::pilots, has_strikes, plan_uniform, Lane::packets},
     {SearchStage::aimed, Awaits::pilots, has_strikes, plan_requests, Lane::packets},
     {SearchStage::setup, Awaits::pilots, has_strikes, plan_setup, Lane::setup},
-    {SearchStage::random, Awaits::nothing, has_random_tests, plan_random, Lane::last},
+    {SearchStage::random, Awaits::nothing, is_filled, plan_random, Lane::last},
     {SearchStage::again, Awaits::all, has_pilots, plan_second_faults, Lane::last},
 });
 
 }  // namespace
 
 SearchState::SearchState(const HuntPlan& hunt_plan)
-    : plan(hunt_plan), subject(make_subject(plan)), random(plan.seed, strike_stream) {}
+    : plan(hunt_plan),
+      subject(make_subject(plan)),
+      shape(subject->round_shape()),
+      random(plan.seed, strike_stream) {}
 
 void SearchState::observe_pilot(const HuntCase& test, const TestOutcome& outcome) {
   if (outcome.kind != TestOutcome::Kind::passed) return;
   Pilot surveyed = subject->survey(test, outcome.record.seen);
   if (!test.scenario.operations) opened = surveyed;
-  if (plan.has_random_tests() && !test.scenario.operations) return;
+  if (!subject->is_target(test)) return;
   pilot = std::move(surveyed);
   hosts = pilot->repeated_by(test);
   second_faults.observe_pilot(*pilot, outcome.record.seen);
-  if (plan.has_random_tests()) corpus.add(plan, *pilot, random);
+  if (!shape.is_exhaustive) corpus.add(plan, *pilot, random);
 }
 
 // A second fault after an aged pilot would cost as much as many other tests.
@@ -376,31 +359,24 @@ void SearchState::begin_next_round() {
 
 std::span<const StageRow> stage_rows() { return stage_table; }
 
-// Many commands never promise a sync, so a power cut would end the search before it has tried the
-// faults that they must survive.
 std::size_t turn_of(const SearchState& state, const StageRow& row, const PlannedTest& test,
                     std::size_t position) {
-  if (has_random_tests(state) || row.lane == Lane::first) return 0;
+  if (state.shape.order == RoundShape::Order::rows || row.lane == Lane::first) return 0;
   if (row.lane == Lane::last) return std::numeric_limits<std::size_t>::max();
   // A late segment needs no recovery, and no check that was written for faults.
   constexpr std::size_t late_tests_per_turn = 2;
   if (row.lane == Lane::late) return 1 + position / late_tests_per_turn;
-  if (!state.plan.application->is_command()) return 1 + position;
+  if (state.shape.order == RoundShape::Order::lanes) return 1 + position;
   const FaultKind kind = test().aims.front().kind;
   return kind == FaultKind::disk_full ? 1 : kind == FaultKind::kill ? 2 : 3;
-}
-
-std::size_t interleaved_tests(const HuntPlan& plan) {
-  if (!plan.has_random_tests()) return 0;
-  return strikes_only_disks(plan) ? usual_share : round_size_with_random_tests;
 }
 
 // Nearly every test shows something new, so the second faults get only a share of a round.
 std::size_t second_faults_max(const SearchState& state) {
   constexpr std::size_t count_min = 10;
   constexpr std::size_t first_faults_for_each = 4;
-  if (has_random_tests(state)) return 1;
-  if (state.struck.empty() || state.pilot->is_command) return 0;
+  if (state.shape.second_faults) return *state.shape.second_faults;
+  if (state.struck.empty()) return 0;
   return std::max(count_min, count_of_outages(state) / first_faults_for_each);
 }
 

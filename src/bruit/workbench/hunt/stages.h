@@ -26,6 +26,7 @@ struct SearchState {
 
   const HuntPlan& plan;
   std::unique_ptr<SearchSubject> subject;
+  RoundShape shape;
   Random random;
   Corpus corpus;
   StruckMoments moments;
@@ -47,8 +48,7 @@ using PlannedTest = std::function<HuntCase()>;
 
 struct StageRow {
   enum class Awaits : std::uint8_t { nothing, pilots, all };
-  // In the round of an application, the lanes between the first and the last take turns, so that a
-  // short search samples each.
+  // With RoundShape::Order::lanes, those between the first and the last take turns.
   enum class Lane : std::uint8_t { first, late, race, rest, opening, packets, disks, setup, last };
 
   SearchStage stage;
@@ -66,8 +66,6 @@ std::span<const StageRow> stage_rows();
 // `position` counts the earlier tests of the round in the same lane.
 std::size_t turn_of(const SearchState& state, const StageRow& row, const PlannedTest& test,
                     std::size_t position);
-// So many tests of a round follow a random test each.
-std::size_t interleaved_tests(const HuntPlan& plan);
 // The most that the last stage of this round can have, once the others are planned.
 std::size_t second_faults_max(const SearchState& state);
 

@@ -32,10 +32,10 @@ void TestSequence::plan_row(const StageRow& row) {
   std::vector<PlannedTest> tests = row.plan(state_);
   std::uint64_t& first = first_planned_.at(index_of(row.stage));
   const bool is_late_opening =
-      row.stage == SearchStage::opening && state_.plan.has_random_tests() && first == 0;
+      row.stage == SearchStage::opening && state_.shape.has_late_opening && first == 0;
   if (state_.round == 0 || is_late_opening) first += tests.size();
   for (PlannedTest& test : tests) {
-    if (test && interleaved_ < interleaved_tests(state_.plan) && row.stage != SearchStage::again) {
+    if (test && interleaved_ < state_.shape.interleaved && row.stage != SearchStage::again) {
       slots_.emplace_back();
       ++interleaved_;
       ++state_.planned;
@@ -150,7 +150,7 @@ void TestSequence::note_reach(RoundProgress& progress) const {
 void TestSequence::note_plans(HuntProgress& progress) {
   const bool is_planned = next_row_ == stage_rows().size();
   progress.rounds.finished = state_.round + (is_planned && slots_.empty() ? 1 : 0);
-  if (is_planned && slots_.empty() && state_.pilot && !state_.plan.has_random_tests()) {
+  if (is_planned && slots_.empty() && state_.pilot && state_.shape.is_exhaustive) {
     note_reach(progress.rounds);
   }
   std::array planned = first_planned_;
@@ -159,7 +159,7 @@ void TestSequence::note_plans(HuntProgress& progress) {
   }
   planned.at(index_of(SearchStage::blind)) = 0;  // It counts as no test of the search.
   for (std::size_t i = 0; i < planned.size(); ++i) progress.stages.at(i).planned = planned.at(i);
-  if (state_.plan.has_random_tests()) return;
+  if (!state_.shape.is_exhaustive) return;
   const std::uint64_t size = std::accumulate(planned.begin(), planned.end(), std::uint64_t{0});
   first_round_size_ = size == 1 ? pilots_without_faults : size;
   if (has_passed_pilot_) progress.rounds.size = *first_round_size_;

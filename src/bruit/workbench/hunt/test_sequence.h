@@ -29,6 +29,7 @@ class TestSequence {
   // with number `drawn_min` or later.
   void rewind(std::uint64_t drawn_min = 0);
 
+  const SearchSubject& subject() const { return *state_.subject; }
   // How many random tests next() has returned.
   std::uint64_t drawn() const { return drawn_; }
   // Whether this outcome ends the search: a test that has never passed without faults says nothing

@@ -61,7 +61,27 @@ class ApplicationSubject final : public SearchSubject {
  public:
   using SearchSubject::SearchSubject;
 
+  // A small program has few sites, but each kind needs some tests. Many commands never promise a
+  // sync, so a power cut would end their search before it has tried the faults that they must
+  // survive.
+  RoundShape round_shape() const override {
+    constexpr std::size_t strikes_per_round_min = 20;
+    RoundShape shape{.order = RoundShape::Order::lanes,
+                     .is_exhaustive = true,
+                     .strikes_min = strikes_per_round_min};
+    if (application().is_command()) {
+      shape.order = RoundShape::Order::kinds;
+      shape.second_faults = 0;
+    }
+    return shape;
+  }
+
+  bool needs_time_scale() const override { return false; }
+
   bool has_pilots() const override { return true; }
+  bool has_aged_pilots() const override { return false; }
+  std::uint64_t pilot_number(std::uint64_t round) const override { return round; }
+  bool is_target(const HuntCase& /*pilot*/) const override { return true; }
 
   HuntCase draw_pilot(std::uint64_t number) const override {
     return {.workload = Workload::application,

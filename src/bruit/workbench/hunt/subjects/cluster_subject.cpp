@@ -213,9 +213,36 @@ class ClusterSubject final : public SearchSubject {
  public:
   using SearchSubject::SearchSubject;
 
+  // Random tests hardly ever meet a sync, so a search of nothing else has few of them. A finding
+  // that needs both a kill and a power cut is harder to read, so the single faults get two rounds
+  // first.
+  RoundShape round_shape() const override {
+    constexpr std::size_t interleaved_for_disks = 3;
+    return {.filled_size = cluster_round_size,
+            .interleaved = plan().strikes_only_disks() ? interleaved_for_disks : cluster_round_size,
+            .first_round_with_killed_syncs = 2,
+            .has_late_opening = true,
+            .second_faults = 1};
+  }
+
+  bool needs_time_scale() const override { return plan().can_aim(); }
+
   bool has_pilots() const override {
     return plan().can_aim() && plan().workload != Workload::echo &&
            (has_crashing_pilots(plan()) || (plan().has_servers && !plan().faults.empty()));
+  }
+
+  bool has_aged_pilots() const override {
+    return has_pilots() && plan().has_directories && has_crashing_pilots(plan());
+  }
+
+  std::uint64_t pilot_number(std::uint64_t round) const override {
+    return number_in_round(round, 1);
+  }
+
+  // The pilot of the opening has a generated load, whose changes no test can read back.
+  bool is_target(const HuntCase& pilot) const override {
+    return pilot.scenario.operations.has_value();
   }
 
   HuntCase draw_pilot(std::uint64_t number) const override {

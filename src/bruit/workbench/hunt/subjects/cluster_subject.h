@@ -8,6 +8,7 @@
 #pragma once
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string_view>
@@ -23,6 +24,12 @@ inline constexpr std::string_view cluster_service = "n";
 inline constexpr std::uint32_t young_changes = 32;
 inline constexpr std::array<std::uint32_t, 2> aged_changes{300, 3000};
 inline constexpr Duration aged_change_gap = std::chrono::milliseconds(10);
+
+inline constexpr std::size_t cluster_round_size = 16;
+// Pilots and crossing transactions share the numbers of their streams.
+constexpr std::uint64_t number_in_round(std::uint64_t round, std::uint64_t place) {
+  return round * cluster_round_size + place;
+}
 
 struct PilotShape {
   std::uint32_t changes = young_changes;

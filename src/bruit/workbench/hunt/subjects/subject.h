@@ -1,7 +1,9 @@
 // SearchSubject: what a search must know of the thing that it tests. Nodes and servers differ from
-// applications only in their pilots and in how a test checks their recovery from a fault.
+// applications in their pilots, in the shape of a round, and in how a test checks their recovery
+// from a fault.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -31,6 +33,28 @@ class Recovery {
   virtual void check(Duration end) = 0;
 };
 
+// How a round divides its tests among the stages (stages.h).
+struct RoundShape {
+  enum class Order : std::uint8_t {
+    rows,   // as in the table of stages
+    lanes,  // The lanes take turns, so that a short search samples each.
+    kinds   // by the kind of the fault, from the mildest
+  };
+
+  Order order = Order::rows;
+  // The round strikes each site of its own pilot, and is then a complete search. Otherwise the
+  // sites of all pilots take turns in a few tests of each round.
+  bool is_exhaustive = false;
+  std::size_t filled_size = 0;  // Random tests fill the round up to this size.
+  std::size_t interleaved = 0;  // So many of its other tests follow a random test each.
+  // Faults at uniform moments fill the round up to this many strikes. It has none if this is zero.
+  std::size_t strikes_min = 0;
+  std::uint64_t first_round_with_killed_syncs = 0;
+  bool has_late_opening = false;  // The first opening may belong to a later round.
+  // If it is not set, the second faults get a share of the first ones.
+  std::optional<std::size_t> second_faults{};
+};
+
 class SearchSubject {
  public:
   // `plan` outlives the object, and may change between calls.
@@ -39,7 +63,16 @@ class SearchSubject {
 
   const HuntPlan& plan() const { return plan_; }
 
+  virtual RoundShape round_shape() const = 0;
+  // Whether its tests depend on what time_scale.h measures.
+  virtual bool needs_time_scale() const = 0;
+
   virtual bool has_pilots() const = 0;
+  virtual bool has_aged_pilots() const = 0;
+  // The argument of draw_pilot() in this round.
+  virtual std::uint64_t pilot_number(std::uint64_t round) const = 0;
+  // Whether stages other than the opening may strike the run of this pilot.
+  virtual bool is_target(const HuntCase& pilot) const = 0;
   // Each is a function of its arguments. The second has a run like that which `aim` came from.
   virtual HuntCase draw_pilot(std::uint64_t number) const = 0;
   virtual HuntCase draw_pilot_for(const Aim& aim, std::uint64_t number) const = 0;
