@@ -10,11 +10,11 @@
 #include <utility>
 
 #include "bruit/application/file/application_file.h"
-#include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/hints/stray_argument.h"
 #include "bruit/core/duration.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/findings/case_flags.h"
+#include "bruit/workbench/hunt/planning/planning.h"
 #include "bruit/workbench/runs/system_obstacles.h"
 #include "bruit/workbench/workloads/steps.h"
 
@@ -114,7 +114,8 @@ void add_search_cache_flags(CLI::App& command, workbench::SearchCache& cache) {
   command.add_option("--prepared-files", cache.prepared_files)->needs("--app")->group("");
 }
 
-void require_private_files(const workbench::Application* application, const SocketFlags& sockets) {
+void require_private_files(const workbench::Application* application,
+                           const workbench::SandboxRequest& sockets) {
   if (application != nullptr ? !application->rules.has_private_files : !sockets.has_private_files())
     return;
   const auto obstacle = workbench::obstacle_to_private_files(
@@ -162,15 +163,15 @@ void expect_only_flags_of_applications(const CLI::App& command,
 }
 
 void apply_application(std::shared_ptr<const workbench::Application> application,
-                       const CLI::App& command, workbench::TestOptions& test) {
+                       workbench::TestOptions& test) {
   test.load.workload = workbench::Workload::application;
   test.load.nodes = application->host_names();
   test.load.concurrency = 1;
   test.load.time_limit = workbench::application_time_max;  // It bounds the times of a schedule.
   test.environment.network = workbench::NetworkModel::ideal;
   test.environment.virtual_time = test.environment.sockets = true;
-  if (command.count("--latency") == 0) test.environment.latency = workbench::application_latency;
-  test.environment.date = application->date.value_or(workbench::next_whole_hour());
+  if (!test.environment.date)
+    test.environment.date = application->date.value_or(workbench::next_whole_hour());
   test.environment.application = std::move(application);
 }
 

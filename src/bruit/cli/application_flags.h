@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/cli/flags/socket_flags.h"
 #include "bruit/workbench/options/application.h"
+#include "bruit/workbench/options/sandbox_request.h"
 
 namespace bruit::cli {
 
@@ -31,16 +31,19 @@ void expect_only_flags_of_applications(const CLI::App& command,
 // The flags of `bruit test` that only an application has. `command` has --app, and `flags` outlives
 // the parse.
 void add_application_test_flags(CLI::App& command, workbench::ApplicationFlags& flags);
-// A search passes these to its tests. The help omits them.
+// They give a single test the caches of a search, so that bruit's own tests and benchmarks can
+// examine those. The help omits them.
 void add_search_cache_flags(CLI::App& command, workbench::SearchCache& cache);
 // Call this before the first test. Throws std::invalid_argument, with the remedies, if the
 // application or else the server needs private files, and the machine refuses them.
-void require_private_files(const workbench::Application* application, const SocketFlags& sockets);
+void require_private_files(const workbench::Application* application,
+                           const workbench::SandboxRequest& sockets);
 void add_warm_start_flag(CLI::App& command, bool& starts_cold);
 
-// Sets the workload, the nodes, the date and the usual latency. Its faults are still to be read.
+// Sets the workload and the nodes, and the date unless the test has one. Its faults are still to be
+// read.
 void apply_application(std::shared_ptr<const workbench::Application> application,
-                       const CLI::App& command, workbench::TestOptions& test);
+                       workbench::TestOptions& test);
 // Call this once the faults are read.
 void finish_application_test(workbench::TestOptions& test);
 

@@ -30,6 +30,7 @@
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/manual_page.h"
+#include "bruit/cli/run_test_command.h"
 #include "bruit/flag_parsers/every_option.h"
 #include "bruit/platform/files.h"
 #include "bruit/terminal/help_formatter.h"
@@ -229,7 +230,8 @@ int run_command_line(int argc, char** argv) {
   platform::set_invocation_name(argv[0]);
   if (argc > 0) set_default_completeness(argv[0]);
   open_missing_streams();
-  return after_printing(parse_and_run(argc, argv));
+  const bool is_child_of_search = argc == 2 && argv[1] == workbench::test_request_command;
+  return after_printing(is_child_of_search ? run_requested_test() : parse_and_run(argc, argv));
 }
 
 }  // namespace bruit::cli

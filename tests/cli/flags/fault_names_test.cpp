@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "bruit/cli/flags/explore_flags.h"
+#include "bruit/workbench/hunt/planning/planning.h"
 #include "cli/bruit_command.h"
 
 namespace bruit::cli::fault_names_test {
@@ -36,6 +37,10 @@ std::string schedule_of(const std::string& flag, const std::string& faults) {
   return finished.out;
 }
 
+std::vector<FaultKind> hunted(const Words& words, bool has_virtual_time) {
+  return kinds_named(parse_hunted_faults(words), has_virtual_time);
+}
+
 TEST(FaultNames, EveryFlagTakesEveryNameOrNamesACommandThatDoes) {
   const auto is_accepted_or_explained =
       testing::AnyOf(testing::IsEmpty(), testing::ContainsRegex("does not generate .*Use bruit "));
@@ -45,30 +50,29 @@ TEST(FaultNames, EveryFlagTakesEveryNameOrNamesACommandThatDoes) {
       const Words words{std::string(name)};
       EXPECT_THAT(refusal_of([&] { parse_random_faults("--faults", words); }),
                   is_accepted_or_explained);
-      EXPECT_THAT(refusal_of([&] { parse_hunted_faults(words, true); }), is_accepted_or_explained);
+      EXPECT_THAT(refusal_of([&] { hunted(words, true); }), is_accepted_or_explained);
       EXPECT_THAT(refusal_of([&] { parse_kinds(words, 1); }), is_accepted_or_explained);
     }
   }
 }
 
 TEST(FaultNames, ASearchInjectsTheNearestKindThatItHas) {
-  EXPECT_THAT(parse_hunted_faults(Words{"Double", " pause", "partition", "oneway", "stall"}, true),
+  EXPECT_THAT(hunted(Words{"Double", " pause", "partition", "oneway", "stall"}, true),
               ElementsAre(FaultKind::duplicate, FaultKind::pause, FaultKind::partition,
                           FaultKind::partition, FaultKind::hold));
-  EXPECT_THAT(refusal_of([] { parse_hunted_faults(Words{"churn"}, true); }),
+  EXPECT_THAT(refusal_of([] { hunted(Words{"churn"}, true); }),
               HasSubstr("needs the members of rounds. Use bruit sim --faults churn"));
-  EXPECT_THAT(refusal_of([] { parse_hunted_faults(Words{"loss=0.1"}, true); }),
+  EXPECT_THAT(refusal_of([] { hunted(Words{"loss=0.1"}, true); }),
               HasSubstr("a search draws the values of its faults. Write loss"));
   EXPECT_EQ(parse_kinds({"churn"}, 1)[0].kinds,
             parse_kinds({"join+leave+move+remove"}, 1)[0].kinds);
 }
 
 TEST(FaultNames, ASetOmitsWhatNeedsVirtualTimeFromASearchWithoutIt) {
-  EXPECT_THAT(parse_hunted_faults(Words{"all", "disk"}, true),
+  EXPECT_THAT(hunted(Words{"all", "disk"}, true),
               testing::UnorderedElementsAreArray(workbench::hunted_kinds_of_nodes()));
-  EXPECT_THAT(parse_hunted_faults(Words{"all"}, true),
-              testing::Not(testing::Contains(FaultKind::torn_write)));
-  EXPECT_THAT(parse_hunted_faults(Words{"chaos"}, false),
+  EXPECT_THAT(hunted(Words{"all"}, true), testing::Not(testing::Contains(FaultKind::torn_write)));
+  EXPECT_THAT(hunted(Words{"chaos"}, false),
               ElementsAre(FaultKind::loss, FaultKind::duplicate, FaultKind::partition,
                           FaultKind::pause, FaultKind::kill, FaultKind::reorder));
 }

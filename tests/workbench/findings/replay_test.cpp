@@ -48,7 +48,8 @@ class Machine final : public TestJobs {
   }
   void cancel() override { running_.clear(); }
   std::vector<std::string> command(const HuntCase& /*test*/,
-                                   const std::filesystem::path& /*schedule*/) const override {
+                                   const std::filesystem::path& /*schedule*/,
+                                   bool /*is_finding*/) const override {
     return {};
   }
 

@@ -89,7 +89,8 @@ class InstantJobs final : public TestJobs {
     return done;
   }
   void cancel() override { running_.clear(); }
-  std::vector<std::string> command(const HuntCase&, const std::filesystem::path&) const override {
+  std::vector<std::string> command(const HuntCase&, const std::filesystem::path&,
+                                   bool /*is_finding*/) const override {
     return {};
   }
 

@@ -37,6 +37,29 @@ TEST(RecordFile, ReadsWhatItHasWritten) {
       << "a name need not be UTF-8";
 }
 
+TEST(RecordFile, OnlyTheCompleteFormHasTheClientsAndTheLogLines) {
+  TestRecord written = sample();
+  written.seen.clients = {.successes = {{1, milliseconds(5), milliseconds(3)}},
+                          .reading_nodes = 2,
+                          .load = {{milliseconds(1), 3, change_of(Workload::txn_list_append, 7)}},
+                          .timeouts = {4, "read", milliseconds(9)}};
+  LineKinds& lines = written.seen.application.log_lines;
+  const LineKinds::Origin origin{.run = ~std::uint64_t{0}};
+  for (const char* line : {"connected", "served a request", "served a request"}) {
+    lines.add("api", line, origin);
+  }
+  EXPECT_EQ(to_json(written), to_json(sample()));
+
+  const Observations seen = parse_record(to_complete_json(written)).value().seen;
+  EXPECT_EQ(seen.clients.successes.at(0).invoked, milliseconds(3));
+  EXPECT_EQ(seen.clients.reading_nodes, 2);
+  EXPECT_EQ(seen.clients.load, written.seen.clients.load);
+  EXPECT_EQ(seen.clients.timeouts.last_operation, "read");
+  EXPECT_TRUE(seen.application.log_lines.is_rare("api", "connected"));
+  EXPECT_TRUE(seen.application.log_lines.contains("api", "served a request"));
+  EXPECT_FALSE(seen.application.log_lines.is_rare("api", "served a request"));
+}
+
 TEST(RecordFile, RefusesADamagedFileAndALaterVersion) {
   const std::string text = to_json(sample());
   EXPECT_FALSE(parse_record(text.substr(0, text.size() / 2)));

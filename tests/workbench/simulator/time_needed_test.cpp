@@ -77,7 +77,7 @@ TEST(TimeNeeded, IsGivenInHuntsAndInTheCommandsThatTheyPrint) {
   const auto done = jobs.wait(seconds(10));
   ASSERT_TRUE(done);
   EXPECT_EQ(done->record.verdict.validity(), Validity::valid) << done->record.verdict.details();
-  EXPECT_THAT(jobs.command(test, "s.txt"),
+  EXPECT_THAT(jobs.command(test, "s.txt", /*is_finding=*/false),
               testing::IsSupersetOf<std::string>({"--recovery", "122"}));
 }
 

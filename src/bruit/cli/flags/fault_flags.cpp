@@ -149,7 +149,56 @@ void add_needed_hosts(const std::string& flag, const std::vector<std::string>& w
   }
 }
 
+// `needed` has the hosts that the flags need. The faults of the sandbox also imply virtual time.
+void check_hosts(NeededHosts needed, FaultFlags::Nodes nodes, workbench::TestOptions& options) {
+  if (options.faults.scenario != nullptr) {
+    for (const workbench::TimedFault& timed : options.faults.scenario->faults) {
+      needed.try_emplace(row_of(timed.fault).hosts, "--schedule");
+    }
+  }
+  // The disk of a program is part of the sandbox.
+  if (const auto disk = needed.find(FaultHosts::journals);
+      disk != needed.end() && nodes == FaultFlags::Nodes::programs) {
+    needed.try_emplace(FaultHosts::sandbox, disk->second);
+  }
+  if (const auto sandbox = needed.find(FaultHosts::sandbox); sandbox != needed.end()) {
+    if (nodes != FaultFlags::Nodes::programs || options.environment.skip_waiting) {
+      throw CLI::ValidationError(
+          sandbox->second,
+          fmt::format("{} need a program in virtual time. Use bruit test with --bin, and without "
+                      "--skip-waiting",
+                      workbench::names_of_faults({FaultHosts::sandbox})));
+    }
+    options.environment.virtual_time = true;
+  }
+  for (const auto& [hosts, flag] : needed) {
+    const std::string obstacle = nodes == FaultFlags::Nodes::programs
+                                     ? obstacle_for_programs(hosts, options.environment)
+                                     : obstacle_for_strategies(hosts, options.environment);
+    if (!obstacle.empty()) throw CLI::ValidationError(flag, obstacle);
+  }
+}
+
+std::shared_ptr<const workbench::Scenario> parse_schedule(const std::string& name,
+                                                          const std::string& text,
+                                                          const workbench::LoadOptions& load) {
+  try {
+    return std::make_shared<const workbench::Scenario>(
+        workbench::parse_scenario(text, {.nodes = load.nodes,
+                                         .clients = load.concurrency,
+                                         .time_limit = load.time_limit,
+                                         .workload = load.workload}));
+  } catch (const workbench::ScenarioError& error) {
+    throw CLI::ValidationError("--schedule", name + ": " + error.what());
+  }
+}
+
 }  // namespace
+
+void apply_schedule_of_search(const std::string& text, workbench::TestOptions& options) {
+  options.faults.scenario = parse_schedule("the schedule of the test", text, options.load);
+  check_hosts({}, FaultFlags::Nodes::programs, options);
+}
 
 void FaultFlags::add_network_to(CLI::App& app) {
   app_ = &app;
@@ -275,43 +324,13 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
   if (!latency_matrix_.empty()) read_latency_matrix(options);
   if (!latency_replay_.empty()) read_latency_replay(options);
   if (!schedule_.empty()) read_schedule(options);
-  check_nodes(options, nodes);
-  if (nodes == Nodes::programs) {  // chaos omits what a program cannot have
-    options.faults.kinds.erase(FaultKind::disk);
-    if (!options.environment.virtual_time) options.faults.kinds.erase(FaultKind::drift);
-  }
-}
-
-// The faults of the sandbox also imply virtual time.
-void FaultFlags::check_nodes(workbench::TestOptions& options, Nodes nodes) const {
   NeededHosts needed;
   add_needed_hosts("--faults", faults_, needed);
   add_needed_hosts("--nemesis", nemesis_of(*app_), needed);
-  if (options.faults.scenario != nullptr) {
-    for (const workbench::TimedFault& timed : options.faults.scenario->faults) {
-      needed.try_emplace(row_of(timed.fault).hosts, "--schedule");
-    }
-  }
-  // The disk of a program is part of the sandbox.
-  if (const auto disk = needed.find(FaultHosts::journals);
-      disk != needed.end() && nodes == Nodes::programs) {
-    needed.try_emplace(FaultHosts::sandbox, disk->second);
-  }
-  if (const auto sandbox = needed.find(FaultHosts::sandbox); sandbox != needed.end()) {
-    if (nodes != Nodes::programs || options.environment.skip_waiting) {
-      throw CLI::ValidationError(
-          sandbox->second,
-          fmt::format("{} need a program in virtual time. Use bruit test with --bin, and without "
-                      "--skip-waiting",
-                      workbench::names_of_faults({FaultHosts::sandbox})));
-    }
-    options.environment.virtual_time = true;
-  }
-  for (const auto& [hosts, flag] : needed) {
-    const std::string obstacle = nodes == Nodes::programs
-                                     ? obstacle_for_programs(hosts, options.environment)
-                                     : obstacle_for_strategies(hosts, options.environment);
-    if (!obstacle.empty()) throw CLI::ValidationError(flag, obstacle);
+  check_hosts(std::move(needed), nodes, options);
+  if (nodes == Nodes::programs) {  // chaos omits what a program cannot have
+    options.faults.kinds.erase(FaultKind::disk);
+    if (!options.environment.virtual_time) options.faults.kinds.erase(FaultKind::drift);
   }
 }
 
@@ -320,16 +339,8 @@ void FaultFlags::read_schedule(workbench::TestOptions& options) const {
     throw CLI::ValidationError("--schedule",
                                "cannot be combined with --faults; give only one of them");
   }
-  try {
-    options.faults.scenario = std::make_shared<const workbench::Scenario>(
-        workbench::parse_scenario(read_file("--schedule", schedule_, workbench::schedule_limit),
-                                  {.nodes = options.load.nodes,
-                                   .clients = options.load.concurrency,
-                                   .time_limit = options.load.time_limit,
-                                   .workload = options.load.workload}));
-  } catch (const workbench::ScenarioError& error) {
-    throw CLI::ValidationError("--schedule", schedule_ + ": " + error.what());
-  }
+  options.faults.scenario = parse_schedule(
+      schedule_, read_file("--schedule", schedule_, workbench::schedule_limit), options.load);
 }
 
 void FaultFlags::read_latency_replay(workbench::TestOptions& options) const {

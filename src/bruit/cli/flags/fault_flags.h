@@ -20,6 +20,10 @@ void add_remove_after_to(CLI::App& app, workbench::Duration& remove_after);
 // Throws CLI::ValidationError if the nodes cannot form an open cluster.
 void check_open_cluster(const workbench::SimulationOptions& options);
 
+// Gives a test of programs its schedule, with the checks of --schedule, because a user may have
+// edited the finding that it comes from. Throws CLI::ValidationError.
+void apply_schedule_of_search(const std::string& text, workbench::TestOptions& options);
+
 class FaultFlags {
  public:
   // Adds the flags to `app`, which outlives this object, as this object does `app`'s parse.
@@ -48,7 +52,6 @@ class FaultFlags {
   void read_latency_matrix(workbench::TestOptions& options) const;
   void read_latency_replay(workbench::TestOptions& options) const;
   void read_schedule(workbench::TestOptions& options) const;
-  void check_nodes(workbench::TestOptions& options, Nodes nodes) const;
 
   const CLI::App* app_ = nullptr;
   std::vector<std::string> faults_;

@@ -18,6 +18,7 @@
 #include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/hunt/planning/planning.h"
 
 namespace bruit::cli {
 namespace {
@@ -27,7 +28,6 @@ using workbench::FaultKind;
 using workbench::FaultRow;
 using workbench::FaultSet;
 using workbench::row_of;
-using Default = workbench::HuntedFaults::Default;
 
 bool is_random(const FaultRow& row) { return !row.random.help.empty(); }
 bool takes_probability(const FaultRow& row) {
@@ -205,36 +205,22 @@ bool can_occur(const FaultRow& row, const workbench::TestOptions& options) {
          (options.environment.may_have_journals() || !needs_journals);
 }
 
-std::vector<FaultKind> parse_hunted_faults(std::span<const std::string> words,
-                                           bool has_virtual_time) {
-  std::vector<FaultKind> kinds;
-  if (is_none("--kinds", words)) return kinds;
+std::vector<workbench::NamedKinds> parse_hunted_faults(std::span<const std::string> words) {
+  std::vector<workbench::NamedKinds> named;
+  if (is_none("--kinds", words)) return named;
   for (const std::string& written : words) {
     const std::string word = with_standard_fault_name(written);
-    const std::vector<FaultKind> set = hunted_kinds_in_set(word);
-    if (set.empty()) kinds.push_back(parse_hunted_fault(word));
-    for (const FaultKind kind : set) {
-      const bool applies =
-          has_virtual_time || word == "clock" || word == "disk" || !needs_virtual_time(kind);
-      if (applies && hunted_as(kind) == kind) kinds.push_back(kind);
+    std::vector<FaultKind> set = hunted_kinds_in_set(word);
+    if (set.empty()) {
+      named.push_back({.kinds = {parse_hunted_fault(word)}});
+      continue;
     }
+    std::erase_if(set, [](FaultKind kind) { return hunted_as(kind) != kind; });
+    named.push_back({.kinds = std::move(set),
+                     .is_optional = word != "clock" && word != "disk",
+                     .is_all = word == "all"});
   }
-  return kinds;
-}
-
-bool can_strike_command(workbench::FaultKind kind) {
-  using workbench::FaultShape;
-  return kind == workbench::FaultKind::disk || shape_of(kind) == FaultShape::crash ||
-         shape_of(kind) == FaultShape::disk;
-}
-
-std::vector<FaultKind> default_hunted_faults(bool has_server) {
-  std::vector<FaultKind> kinds = workbench::hunted_kinds();
-  std::erase_if(kinds, [has_server](FaultKind kind) {
-    const Default by_default = row_of(kind).hunted.by_default;
-    return by_default == Default::off || (by_default == Default::with_server && !has_server);
-  });
-  return kinds;
+  return named;
 }
 
 std::string why_not_generated(FaultKind kind, std::string_view command) {
@@ -310,8 +296,8 @@ std::string hunted_faults_choices() {
 }
 
 std::string hunted_faults_help() {
-  const std::vector<FaultKind> usual = default_hunted_faults(false);
-  std::vector<FaultKind> of_servers = default_hunted_faults(true);
+  const std::vector<FaultKind> usual = workbench::default_hunted_faults(false);
+  std::vector<FaultKind> of_servers = workbench::default_hunted_faults(true);
   std::erase_if(of_servers, [&](FaultKind kind) { return std::ranges::count(usual, kind) > 0; });
   return fmt::format(
       "Inject these faults, separated by commas: {}, clock (the three clock faults), disk "

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "bruit/workbench/faults/fault_kinds.h"
+#include "bruit/workbench/hunt/planning/search_request.h"
 
 namespace bruit::cli {
 
@@ -28,12 +29,8 @@ bool can_occur(const workbench::FaultRow& row, const workbench::TestOptions& opt
 // Prints a note if a fault that the options select does not occur with their seed.
 void note_absent_faults(const workbench::TestOptions& options);
 
-// The kinds that the --kinds of `hunt` select. A set omits the kinds that need virtual time, unless
-// the search has that.
-std::vector<workbench::FaultKind> parse_hunted_faults(std::span<const std::string> words,
-                                                      bool has_virtual_time);
-// Those of a search without --kinds.
-std::vector<workbench::FaultKind> default_hunted_faults(bool has_server);
+// What the words of the --kinds of `hunt` stand for.
+std::vector<workbench::NamedKinds> parse_hunted_faults(std::span<const std::string> words);
 
 // Says why `command` does not generate a kind, and what injects it instead.
 std::string why_not_generated(workbench::FaultKind kind, std::string_view command);
@@ -47,8 +44,5 @@ std::string nemesis_choices();
 std::string faults_choices();
 std::string hunted_faults_choices();
 std::string hunted_faults_help();
-
-// Whether an application without services can have this kind of fault.
-bool can_strike_command(workbench::FaultKind kind);
 
 }  // namespace bruit::cli

@@ -41,7 +41,8 @@ CLI::Option* add_payloads_flag(CLI::App& app, bool& keeps_payloads) {
                       "They may contain passwords and tokens");
 }
 
-void SocketFlags::add_to(CLI::App& app, std::initializer_list<const char*> real_time_flags) {
+void add_socket_flags(CLI::App& app, workbench::SandboxRequest& request,
+                      std::initializer_list<const char*> real_time_flags) {
   const auto check_command = [](const std::string& command) -> std::string {
     return workbench::trim(command).empty() ? "is empty; expected a shell command" : "";
   };
@@ -54,24 +55,25 @@ void SocketFlags::add_to(CLI::App& app, std::initializer_list<const char*> real_
     }
   };
   for (CLI::Option* const option :
-       {app.add_flag("--sockets", sockets_,
+       {app.add_flag("--sockets", request.sockets,
                      "Give the nodes a virtual TCP and UDP network instead of the real one. "
                      "Implies --virtual-time"),
-        app.add_option("--server", server_,
+        app.add_option("--server", request.server,
                        "Run this shell command beside each node, as the server that --bin talks "
                        "to. Implies --sockets; see docs/workbench/servers.md")
             ->type_name("COMMAND")
             ->check(check_command, ""),
-        add_shared_files_flag(app, shares_files_), add_payloads_flag(app, keeps_payloads_),
-        app.add_option("--subnet", subnet_,
+        add_shared_files_flag(app, request.shares_files),
+        add_payloads_flag(app, request.keeps_payloads),
+        app.add_option("--subnet", request.subnet,
                        "Take the addresses of the virtual network from this subnet instead of "
                        "127.1.0.0/16, or of 10.77.0.0/24 for an application. Implies --sockets")
             ->type_name("ADDRESS/LENGTH")
             ->check(check_subnet, ""),
-        app.add_flag("--check-repeat", check_repeat_,
+        app.add_flag("--check-repeat", request.check_repeat,
                      "Run each test twice, and show the first packet, message or log line that "
                      "differs. Implies --virtual-time"),
-        add_date_option(app, date_,
+        add_date_option(app, request.date,
                         "Start the wall clocks at this date, as in 2027-03-01 or "
                         "2027-03-01T12:00+01:00. `now` is the next whole hour. Default: 1 January "
                         "2027, or `now` for an application. Implies --virtual-time")}) {
@@ -79,47 +81,10 @@ void SocketFlags::add_to(CLI::App& app, std::initializer_list<const char*> real_
   }
 }
 
-std::optional<std::string> SocketFlags::flag_given() const {
-  const std::vector<std::string> given = words();
-  return given.empty() ? std::nullopt : std::optional(given.front());
-}
-
-std::vector<std::string> SocketFlags::words() const {
-  std::vector<std::string> given;
-  if (has_server()) given = {"--server", server_};
-  if (shares_files_) given.emplace_back("--shared-files");
-  if (sockets_) given.emplace_back("--sockets");
-  if (!subnet_.empty()) given.insert(given.end(), {"--subnet", subnet_});
-  if (check_repeat_) given.emplace_back("--check-repeat");
-  if (date_) given.insert(given.end(), {"--date", workbench::format_date(*date_)});
-  if (keeps_payloads_) given.emplace_back("--keep-payloads");
-  return given;
-}
-
-void SocketFlags::expect_room_for(std::size_t nodes) const {
-  const sandbox::Subnet subnet = subnet_.empty() ? sandbox::Subnet() : sandbox::Subnet(subnet_);
-  if (!has_sockets() || nodes <= subnet.host_count_max()) return;
-  throw CLI::ValidationError(subnet_.empty() ? *flag_given() : "--subnet",
-                             fmt::format("the virtual network has only {} addresses, for {} nodes",
-                                         subnet.host_count_max(), nodes));
-}
-
-void SocketFlags::apply_to(workbench::TestOptions& options) const {
-  expect_room_for(options.load.nodes.size());
-  options.environment.sockets = options.environment.sockets || has_sockets();
-  options.environment.subnet = subnet_;
-  options.environment.server = server_;
-  options.environment.server_shares_files = shares_files_;
-  options.environment.keeps_payloads = keeps_payloads_;
-  options.environment.check_repeat = check_repeat_;
-  if (date_) options.environment.date = date_;
-  options.environment.virtual_time = options.environment.virtual_time || flag_given().has_value();
-}
-
-void SocketFlags::expect_none() const {
-  if (const auto flag = flag_given()) {
+void expect_no_socket_flags(const workbench::SandboxRequest& request) {
+  if (const auto flag = request.flag_given()) {
     throw CLI::ValidationError(
-        *flag, has_server()
+        *flag, request.has_server()
                    ? "a server needs an adapter. Add --bin PROGRAM; see docs/workbench/servers.md"
                    : "it applies only to programs. Add --bin or --app, or remove the flag");
   }

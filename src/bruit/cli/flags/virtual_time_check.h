@@ -5,15 +5,14 @@
 #include <string>
 
 #include "bruit/sandbox/sandbox.h"
+#include "bruit/workbench/options/virtual_time_error.h"
 
 namespace bruit::cli {
 
 // Throws CLI::ValidationError, which names `flag` and the cause.
 inline void require_virtual_time(const std::string& flag) {
   if (const auto obstacle = sandbox::sandbox_obstacle()) {
-    throw CLI::ValidationError(flag, "virtual time is unavailable here (" + *obstacle +
-                                         "). Run `bruit doctor` for the remedy" +
-                                         (flag == "--app" ? "" : ", or remove the flag"));
+    throw CLI::ValidationError(workbench::lack_of_virtual_time(flag, *obstacle).what());
   }
 }
 

@@ -6,18 +6,17 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
-#include <functional>
 #include <random>
 #include <thread>
 #include <utility>
-#include <variant>
 
 #include "bruit/application/file/application_file.h"
 #include "bruit/cli/application_flags.h"
 #include "bruit/cli/flags/complete_flags.h"
 #include "bruit/cli/flags/fault_names.h"
+#include "bruit/cli/flags/flag_errors.h"
+#include "bruit/cli/flags/socket_flags.h"
 #include "bruit/cli/flags/test_flags.h"
-#include "bruit/cli/flags/virtual_time_check.h"
 #include "bruit/cli/hints/stray_argument.h"
 #include "bruit/cli/hunt/finding_layout.h"
 #include "bruit/cli/hunt/ignore_flag.h"
@@ -30,11 +29,13 @@
 #include "bruit/flag_parsers/idle_flag.h"
 #include "bruit/flag_parsers/number_check.h"
 #include "bruit/platform/wait_state.h"
+#include "bruit/sandbox/sandbox.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/findings/case_flags.h"
+#include "bruit/workbench/hunt/planning/planning.h"
 #include "bruit/workbench/judge/judge.h"
 #include "bruit/workbench/runs/process_jobs.h"
 #include "bruit/workbench/runs/shims.h"
@@ -96,13 +97,12 @@ std::string describe_news(const HuntProgress& progress) {
 }  // namespace
 
 HuntSetup::HuntSetup(CLI::App& command)
-    : app_(&command),
-      jobs_(jobs_a_core * std::max(1U, std::thread::hardware_concurrency())),
-      real_time_(!platform::can_observe_waiting()) {
+    : app_(&command), jobs_(jobs_a_core * std::max(1U, std::thread::hardware_concurrency())) {
   command.add_option("-w,--workload", workload_, "Run this workload")
       ->check(CLI::IsMember(workbench::workload_list()), "")
       ->capture_default_str();
-  command.add_option("--bin", program_, "Test this program, which speaks Maelstrom's protocol")
+  command
+      .add_option("--bin", request_.program, "Test this program, which speaks Maelstrom's protocol")
       ->type_name("PROGRAM");
   add_application_option(command, application_file_,
                          ". Default: ./bruit.toml, if nothing else is named");
@@ -117,44 +117,44 @@ HuntSetup::HuntSetup(CLI::App& command)
       ->delimiter(',')
       ->type_name("KINDS:" + hunted_faults_choices());
   command
-      .add_option("--node-count", nodes_most_,
+      .add_option("--node-count", request_.nodes_max,
                   "Use at most N nodes in a test. Default: 3, and 5 in long tests")
       ->check(whole_number(1, nodes_most_allowed));
   command
-      .add_option("--exact-node-count", exact_nodes_,
+      .add_option("--exact-node-count", request_.exact_nodes,
                   "Use exactly N nodes in every test, also while shrinking")
       ->check(whole_number(1, nodes_most_allowed))
       ->excludes("--node-count");
   command.add_option("--seed", seed_, "Seed the generation of tests. Default: a random seed")
       ->check(whole_number());
   command
-      .add_option("--consistency-models", models_,
+      .add_option("--consistency-models", request_.consistency_models,
                   "Check transactions against these models, separated by commas (txn-*)")
       ->check(check_models, "");
   command
-      .add_option("--challenge", challenge_,
+      .add_option("--challenge", request_.challenge,
                   "Search only within this challenge: its workload, nodes, clients, consistency "
                   "model and faults, and its latency, or up to 50 ms if it has none")
       ->type_name("NAME")
       ->transform(CLI::IsMember(single_challenges(), CLI::ignore_case))
       ->excludes("--kinds", "--node-count", "--exact-node-count", "--consistency-models");
-  command.add_flag("--strict", strict_,
+  command.add_flag("--strict", request_.strict,
                    "Treat protocol violations as failures instead of warnings");
   command
-      .add_option("--fail-on", fails_on_,
+      .add_option("--fail-on", request_.fails_on,
                   "Treat warnings of these kinds as failures, separated by commas, such as "
                   "load-failed. --strict does so for all kinds but check-repeated")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(CLI::IsMember(workbench::warning_kind_names()), "")
       ->type_name("KINDS");
-  add_complete_flags(command, complete_);
+  add_complete_flags(command, request_.complete);
   add_ignore_option(command, ignored_);
-  command.add_flag("--no-initial-sync", skips_initial_sync_,
+  command.add_flag("--no-initial-sync", request_.skips_initial_sync,
                    "Let a power cut also undo what the nodes wrote before the load");
   command
       .add_option(
-          "--event-limit", event_limit_,
+          "--event-limit", request_.event_limit,
           "Stop a test that has more than N events, such as messages and timers, within 10 s of "
           "virtual time. Default: a limit that grows with its nodes and operations")
       ->check(whole_number(1));
@@ -170,28 +170,31 @@ HuntSetup::HuntSetup(CLI::App& command)
                 "Run every test in virtual time, or refuse to start. By default, a few tests "
                 "of a node program have real threads")
       ->excludes("--real-time", "--skip-waiting");
-  sockets_.add_to(command, {"--real-time", "--skip-waiting"});
+  add_socket_flags(command, request_.sandbox, {"--real-time", "--skip-waiting"});
   command.add_flag("--keep-going", keep_going_,
                    "Search for the whole time, then shrink the smallest failing test, and save a "
                    "finding for each other failure");
   add_warm_start_flag(command, starts_cold_);
   strategy_flags_ = command.add_option_group("Instead of --bin", "Simulate a built-in strategy");
   strategy_.add_to(*strategy_flags_);
-  command.add_option("arguments", arguments_,
+  command.add_option("arguments", request_.arguments,
                      "Pass these arguments to the node program. {node} becomes a new directory "
                      "for each node and test");
 }
 
 void HuntSetup::read_subject() {
-  const bool names_other = !program_.empty() || sockets_.has_server() || !challenge_.empty() ||
-                           app_->count("--workload") > 0 || strategy_flags_->count_all() > 0;
+  const bool names_other = !request_.program.empty() || request_.sandbox.has_server() ||
+                           !request_.challenge.empty() || app_->count("--workload") > 0 ||
+                           strategy_flags_->count_all() > 0;
   if (application_file_.empty()) {
-    if (program_.empty() && !sockets_.has_server() && !arguments_.empty()) {
-      refuse_argument(*app_, arguments_.front());
+    if (request_.program.empty() && !request_.sandbox.has_server() && !request_.arguments.empty()) {
+      refuse_argument(*app_, request_.arguments.front());
     }
     // The finding must record the default of another name, which its replay may not have.
-    if (!program_.empty() && !complete_) app_->get_option("--no-complete")->add_result("true");
-    if (complete_ && !models_.empty()) expect_models_with_rules(models_);
+    if (!request_.program.empty() && !request_.complete)
+      app_->get_option("--no-complete")->add_result("true");
+    if (request_.complete && !request_.consistency_models.empty())
+      expect_models_with_rules(request_.consistency_models);
     if (names_other) return;
     if (!select_usual_application(*app_, application_file_)) refuse_missing_subject(false);
   }
@@ -203,12 +206,12 @@ void HuntSetup::read_subject() {
               "--date",         "--keep-going", "--no-warm-starts",  "--shard",
               "--parts",        "--json",       "--junit",           "--store",
               "--keep-payloads"});
-  application_ = std::make_shared<const workbench::Application>(
+  request_.application = std::make_shared<const workbench::Application>(
       application::read_application(application_file_));
   bounds_.use_rounds();
   if (date()) return;
   // All tests get one date, and so does the finding.
-  sockets_.set_date(application_->date.value_or(workbench::next_whole_hour()));
+  request_.sandbox.date = request_.application->date.value_or(workbench::next_whole_hour());
   app_->get_option("--date")->add_result(workbench::format_date(*date()));
 }
 
@@ -221,24 +224,27 @@ void HuntSetup::ignore_too(const std::set<std::string>& identities) {
 }
 
 SavedFinding::Subject HuntSetup::subject() const {
-  if (application_) return SavedFinding::Subject::application;
+  if (request_.application) return SavedFinding::Subject::application;
   if (hunts_strategy()) return SavedFinding::Subject::strategy;
-  return sockets_.has_server() ? SavedFinding::Subject::server : SavedFinding::Subject::program;
+  return request_.sandbox.has_server() ? SavedFinding::Subject::server
+                                       : SavedFinding::Subject::program;
 }
 
 std::string HuntSetup::subject_name() const {
-  if (application_) return application_file_;
-  return hunts_strategy() ? strategy_flags_->get_option("--strategy")->results().back() : program_;
+  if (request_.application) return application_file_;
+  return hunts_strategy() ? strategy_flags_->get_option("--strategy")->results().back()
+                          : request_.program;
 }
 
 std::vector<std::string> HuntSetup::subject_words() const {
-  return words_of_subject(*app_, *strategy_flags_, arguments_);
+  return words_of_subject(*app_, *strategy_flags_, request_.arguments);
 }
 
 std::string HuntSetup::program_hash() const {
-  if (application_) return hash_of_application(*application_);
+  if (request_.application) return hash_of_application(*request_.application);
   if (hunts_strategy()) return hash_of_program(subject_words());
-  return hash_of_program(workbench::Program(program_, arguments_), sockets_.server());
+  return hash_of_program(workbench::Program(request_.program, request_.arguments),
+                         request_.sandbox.server);
 }
 
 std::vector<std::string> HuntSetup::search_words() const {
@@ -268,7 +274,8 @@ SavedFinding HuntSetup::finding_of(const workbench::HuntFind& find, const workbe
       .original_fails = find.original_fails};
   finding.set_failure(find.test, find.outcome);
   for (workbench::HuntCase* test : {&finding.test, &finding.original}) {
-    if (test->time == workbench::HuntTime::usual && real_time_ && !hunts_strategy()) {
+    if (test->time == workbench::HuntTime::usual && !request_.skips_waiting() &&
+        !hunts_strategy()) {
       test->time = workbench::HuntTime::real_threads;
     }
   }
@@ -276,7 +283,7 @@ SavedFinding HuntSetup::finding_of(const workbench::HuntFind& find, const workbe
 }
 
 HuntFlagsGiven HuntSetup::given() const {
-  return {.is_strict = strict_,
+  return {.is_strict = request_.strict,
           .wants_shrinking = bounds_.wants_shrinking(),
           .has_program = !hunts_strategy(),
           .has_one_job = jobs_ == 1,
@@ -288,7 +295,7 @@ void HuntSetup::limit_default_jobs(unsigned jobs) {
 }
 
 std::string HuntSetup::describe_bounds(const workbench::HuntPlan& plan) const {
-  return bounds_.describe(plan.seed, sockets_.has_server());
+  return bounds_.describe(plan.seed, request_.sandbox.has_server());
 }
 
 void HuntSetup::print_notes(const workbench::HuntPlan& plan,
@@ -310,7 +317,8 @@ void HuntSetup::print_notes(const workbench::HuntPlan& plan,
     terminal::warn(
         "note: --for without a unit is in milliseconds. For a minute, write --for 60s\n");
   }
-  if (const auto shim = application_ ? std::nullopt : workbench::shim_before(program_)) {
+  if (const auto shim =
+          request_.application ? std::nullopt : workbench::shim_before(request_.program)) {
     terminal::warn(
         "note: {} is a wrapper script, probably of a version manager, and starts slowly. Put the "
         "interpreter's own directory first in PATH to run more tests\n",
@@ -319,24 +327,11 @@ void HuntSetup::print_notes(const workbench::HuntPlan& plan,
 }
 
 std::optional<std::string> HuntSetup::choose_time(workbench::HuntPlan& plan) const {
-  const auto needy = std::ranges::find_if(plan.faults, workbench::needs_virtual_time);
-  if (hunts_strategy()) sockets_.expect_none();
-  if (hunts_strategy() || app_->count("--real-time") > 0 || skip_waiting_) {
-    if (needy == plan.faults.end()) return std::nullopt;
-    throw CLI::ValidationError(
-        "--kinds", fmt::format("{} need a program in virtual time. Use --bin, without "
-                               "--real-time or --skip-waiting",
-                               is_clock_fault(*needy)
-                                   ? "clock faults"
-                                   : workbench::names_of_faults({workbench::FaultHosts::sandbox})));
-  }
-  if (application_) require_virtual_time("--app");
-  if (const auto flag = sockets_.flag_given()) require_virtual_time(*flag);
-  require_private_files(application_.get(), sockets_);
-  if (needy != plan.faults.end()) require_virtual_time("--kinds");
-  if (needs_virtual_time_) require_virtual_time("--virtual-time");
-  std::optional<std::string> obstacle = sandbox::sandbox_obstacle();
-  plan.virtual_time = !obstacle;
+  if (hunts_strategy()) expect_no_socket_flags(request_.sandbox);
+  std::optional<std::string> obstacle;
+  if (request_.allows_virtual_time()) obstacle = sandbox::sandbox_obstacle();
+  with_flag_errors([&] { workbench::choose_time(request_, obstacle, plan); });
+  require_private_files(request_.application.get(), request_.sandbox);
   return obstacle;
 }
 
@@ -364,142 +359,53 @@ std::unique_ptr<workbench::TestJobs> HuntSetup::make_jobs(const workbench::HuntP
             : std::min(jobs_, std::max(1U, std::thread::hardware_concurrency())));
   }
   strategy_.expect_none();
-  const workbench::Program checked(application_ ? "/bin/sh" : program_, arguments_);
+  const workbench::Program checked(request_.application ? "/bin/sh" : request_.program,
+                                   request_.arguments);
   const bool cuts_power = plan.allows(FaultKind::power_cut) ||
                           std::ranges::any_of(plan.faults, workbench::is_disk_kind);
   if (cuts_power && !plan.sockets && !checked.wants_folder()) note_missing_directory();
+  workbench::ProgramSettings settings = settings_of(request_, plan);
+  if (!request_.application) {  // The tests run in another directory.
+    settings.path = checked.path();
+    settings.arguments = checked.arguments();
+  }
   return std::make_unique<workbench::ProcessJobs>(
-      workbench::ProcessJobOptions{.flags = common_flags(plan),
-                                   .program = application_ ? application_->file : checked.path(),
-                                   .arguments = checked.arguments(),
+      workbench::ProcessJobOptions{.settings = std::move(settings),
                                    .folder = folder,
                                    .width = jobs_,
-                                   .skips_waiting = !real_time_,
-                                   .has_sockets = plan.sockets,
-                                   .event_limit = event_limit_,
                                    .stops_slow_tests = !bounds_.is_counted(),
-                                   .has_warm_starts = application_ && !starts_cold_});
+                                   .has_warm_starts = request_.application && !starts_cold_});
 }
 
-workbench::HuntPlan HuntSetup::make_plan() const {
-  if (application_) return plan_of_application();
-  workbench::HuntPlan plan = plan_of_cluster();
-  plan.sockets = sockets_.has_sockets();
-  plan.has_servers = sockets_.has_server();
-  sockets_.expect_room_for(
-      std::max(plan.nodes_most, plan.long_test_nodes(workbench::long_test_sizes.back())));
-  // Real threads would run at the real date.
-  plan.has_real_threads = !bounds_.is_counted() && !date() && !needs_virtual_time_;
-  plan.syncs_first = !skips_initial_sync_;
-  plan.event_limit = event_limit_;
-  plan.has_directories =
-      sockets_.has_server() ||
-      (!hunts_strategy() && workbench::Program(program_, arguments_).wants_folder());
-  return plan;
-}
-
-// A random one is short enough to be read aloud and typed again.
-std::uint64_t HuntSetup::chosen_seed() const {
+void HuntSetup::complete_request() {
+  // A random seed is short enough to be read aloud and typed again.
   constexpr std::uint64_t random_seeds = 1'000'000;
-  return seed_ ? *seed_ : std::random_device{}() % random_seeds;
+  using Time = workbench::SearchRequest::Time;
+  request_.seed = seed_ ? *seed_ : std::random_device{}() % random_seeds;
+  if (app_->count("--workload") > 0) request_.workload = workbench::parse_workload(workload_);
+  request_.are_kinds_from_file = kinds_.empty() && request_.application;
+  const auto& words = request_.are_kinds_from_file ? request_.application->kinds : kinds_;
+  if (!words.empty()) request_.kinds = parse_hunted_faults(words);
+  if (real_time_) request_.time = Time::real_time;
+  if (skip_waiting_) request_.time = Time::skip_waiting;
+  if (needs_virtual_time_) request_.time = Time::virtual_time;
+  request_.can_skip_waiting = platform::can_observe_waiting();
+  request_.is_counted = bounds_.is_counted();
+  request_.has_node_directories =
+      !request_.program.empty() && !request_.sandbox.has_server() &&
+      workbench::Program(request_.program, request_.arguments).wants_folder();
 }
 
-workbench::HuntPlan HuntSetup::plan_of_application() const {
-  sockets_.expect_room_for(application_->hosts.size());
-  std::vector kinds{FaultKind::kill, FaultKind::stop, FaultKind::pause, FaultKind::partition};
-  if (application_->is_command()) kinds = workbench::hunted_kinds();
-  const std::vector<std::string>& words = kinds_.empty() ? application_->kinds : kinds_;
-  if (!words.empty()) kinds = parse_hunted_faults(words, /*has_virtual_time=*/true);
-  const bool wants_all =
-      words.empty() || std::ranges::count(words, "all", with_standard_fault_name) > 0;
-  for (const FaultKind kind : workbench::hunted_kinds()) {
-    const bool is_added = wants_all && needs_sockets(kind);
-    if (is_added && std::ranges::count(kinds, kind) == 0) kinds.push_back(kind);
-  }
-  if (application_->is_command()) {
-    // A group such as `all` stands for those of its kinds that apply.
-    for (const std::string& word : words) {
-      const std::vector named = parse_hunted_faults({&word, 1}, /*has_virtual_time=*/true);
-      if (named.empty() || std::ranges::any_of(named, can_strike_command)) continue;
-      throw CLI::ValidationError(
-          kinds_.empty() ? "`kinds`" : "--kinds",
-          "an application without services can have only kill, power-cut and disk");
-    }
-    std::erase_if(kinds, std::not_fn(can_strike_command));
-    if (skips_initial_sync_) {
-      throw CLI::ValidationError("--no-initial-sync",
-                                 "in an application without services, `setup` is always synced");
-    }
-  }
-  return {.workload = workbench::Workload::application,
-          .faults = std::move(kinds),
-          .nodes_most = static_cast<std::uint32_t>(application_->hosts.size()),
-          .seed = chosen_seed(),
-          .sockets = true,
-          .has_real_threads = false,
-          .syncs_first = !skips_initial_sync_,
-          .has_directories = true,
-          .are_faults_requested = !kinds_.empty(),
-          .application = application_};
-}
-
-workbench::HuntPlan HuntSetup::plan_of_cluster() const {
-  workbench::HuntPlan plan{.workload = *workbench::parse_workload(workload_),
-                           .faults = {},
-                           .nodes_most = exact_nodes_.value_or(nodes_most_),
-                           .seed = chosen_seed()};
-  if (!challenge_.empty()) {
-    plan = workbench::plan_for_challenge(challenge_, plan.seed);
-    if (app_->count("--workload") == 0 || workload_ == to_string(plan.workload)) return plan;
-    throw CLI::ValidationError("--workload",
-                               fmt::format("challenge {} uses {}, not {}; omit -w", challenge_,
-                                           to_string(plan.workload), workload_));
-  }
-  const bool may_have_virtual_time =
-      !hunts_strategy() && app_->count("--real-time") == 0 && !skip_waiting_;
-  plan.faults = kinds_.empty() ? default_hunted_faults(sockets_.has_server())
-                               : parse_hunted_faults(kinds_, may_have_virtual_time);
-  for (const FaultKind kind : plan.faults) {
-    const bool is_of_servers = row_of(kind).hosts == workbench::FaultHosts::sockets;
-    if (!needs_sockets(kind) || (is_of_servers && sockets_.has_server())) continue;
-    throw CLI::ValidationError(
-        "--kinds",
-        fmt::format("{} needs an application{}. Use --app{}", row_of(kind).name,
-                    is_of_servers ? " or a server" : "", is_of_servers ? " or --server" : ""));
-  }
-  plan.are_faults_requested = !kinds_.empty();
-  if (app_->count("--node-count") > 0) plan.long_test_nodes_max = nodes_most_;
-  plan.has_fixed_node_count = exact_nodes_.has_value();
-  return plan;
-}
-
-std::vector<std::string> HuntSetup::common_flags(const workbench::HuntPlan& plan) const {
-  std::vector<std::string> flags = sockets_.words();
-  if (plan.challenge && has_transactions(plan.workload)) {
-    flags.insert(flags.end(), {"--consistency-models", plan.challenge->policy.consistency_models});
-  }
-  if (plan.challenge &&
-      std::holds_alternative<workbench::TotalAvailability>(plan.challenge->policy.availability)) {
-    flags.insert(flags.end(), {"--availability", "total"});
-  }
-  if (!models_.empty()) flags.insert(flags.end(), {"--consistency-models", models_});
-  if (strict_) flags.emplace_back("--strict");
-  if (!complete_ && !application_) flags.emplace_back("--no-complete");
-  for (const std::string& kind : fails_on_) flags.insert(flags.end(), {"--fail-on", kind});
-  // Such an exit is a failure only where a control can show that it is unexpected.
-  if (application_ && application_->rules.fails_on_exit &&
-      application_->rules.fails_on_dead_service && !application_->is_command()) {
-    flags.insert(flags.end(), {"--fail-on", std::string(workbench::finding_kinds::clean_exit)});
-  }
-  if (!real_time_) flags.emplace_back("--skip-waiting");
-  return flags;
+workbench::HuntPlan HuntSetup::make_plan() {
+  complete_request();
+  return with_flag_errors([this] { return plan_search(request_); });
 }
 
 HuntResult HuntSetup::search(const workbench::HuntPlan& plan, workbench::TestJobs& running,
                              std::string_view label) const {
   const auto& interrupted = heed_interrupts();
   HuntProgress progress;  // only what the limits read, and what was announced
-  workbench::HuntLimits limits = bounds_.limits(sockets_.has_server(), progress);
+  workbench::HuntLimits limits = bounds_.limits(request_.sandbox.has_server(), progress);
   limits.stop = [&interrupted] { return interrupted.load(); };
   limits.keep_going = keep_going_;
   limits.policy = policy();
@@ -520,7 +426,7 @@ HuntResult HuntSetup::search(const workbench::HuntPlan& plan, workbench::TestJob
         fmt::format("{}{:.0f} s, {}", label, elapsed, workbench::count_of(now.runs, "run"));
     if (label.empty())
       text += describe_pace_of_round(now, limits.ends_after_round, seconds_of_runs);
-    line.show(text + describe_activity(now, application_ != nullptr));
+    line.show(text + describe_activity(now, request_.application != nullptr));
   });
 }
 

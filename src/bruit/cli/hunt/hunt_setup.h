@@ -1,5 +1,5 @@
-// HuntSetup: the flags that say what a search tests and how, and the plan and the jobs that follow
-// from them. Errors in the flags are CLI::ValidationError or std::invalid_argument.
+// HuntSetup: the flags that say what a search tests and how. They become a SearchRequest, from
+// which the search plans. Errors in the flags are CLI::ValidationError or std::invalid_argument.
 #pragma once
 
 #include <CLI/App.hpp>
@@ -15,11 +15,11 @@
 
 #include "bruit/cli/flags/hunt_bounds.h"
 #include "bruit/cli/flags/simulated_strategy.h"
-#include "bruit/cli/flags/socket_flags.h"
 #include "bruit/cli/hunt/ignore_flag.h"
 #include "bruit/cli/output/search/hunt_report.h"
 #include "bruit/workbench/findings/saved_finding.h"
 #include "bruit/workbench/hunt/hunt.h"
+#include "bruit/workbench/hunt/planning/search_request.h"
 
 namespace bruit::cli {
 
@@ -34,7 +34,7 @@ class HuntSetup {
 
   // Call this first. It reads the application, which is ./bruit.toml if nothing else is named.
   void read_subject();
-  workbench::HuntPlan make_plan() const;
+  workbench::HuntPlan make_plan();
   // Uses virtual time if it can, and returns the obstacle if it cannot.
   std::optional<std::string> choose_time(workbench::HuntPlan& plan) const;
   // At most one such object may exist, because it ends all other children of this process.
@@ -58,7 +58,7 @@ class HuntSetup {
   const std::set<std::string>& older_ignored_findings() const { return ignored_.older_findings; }
   void ignore_too(const std::set<std::string>& identities);
   bool keeps_going() const { return keep_going_; }
-  const std::optional<workbench::Date>& date() const { return sockets_.date(); }
+  const std::optional<workbench::Date>& date() const { return request_.sandbox.date; }
   workbench::SavedFinding::Subject subject() const;
   std::string subject_name() const;  // the program or the strategy
   std::vector<std::string> subject_words() const;
@@ -70,38 +70,24 @@ class HuntSetup {
                                      const workbench::HuntProgress& progress) const;
 
  private:
-  bool hunts_strategy() const { return program_.empty() && !application_; }
-  workbench::HuntPlan plan_of_cluster() const;
-  workbench::HuntPlan plan_of_application() const;
-  std::uint64_t chosen_seed() const;
-  std::vector<std::string> common_flags(const workbench::HuntPlan& plan) const;
+  bool hunts_strategy() const { return request_.is_of_strategy(); }
+  // Completes the request with the flags that the parser does not store in it.
+  void complete_request();
 
   CLI::App* app_;
   CLI::Option_group* strategy_flags_ = nullptr;
   SimulatedStrategy strategy_;
+  workbench::SearchRequest request_;
   std::string workload_ = "broadcast";
-  std::string challenge_;
-  std::string program_;
   std::string application_file_;
-  std::shared_ptr<const workbench::Application> application_;
-  std::vector<std::string> arguments_;
   HuntBounds bounds_;
   unsigned jobs_;
   std::vector<std::string> kinds_;
-  SocketFlags sockets_;
-  std::uint32_t nodes_most_ = 3;
-  std::optional<std::uint32_t> exact_nodes_;
   std::optional<std::uint64_t> seed_;
-  std::string models_;
-  bool strict_ = false;
-  bool complete_ = true;
-  bool real_time_;
+  bool real_time_ = false;
   bool skip_waiting_ = false;
   bool needs_virtual_time_ = false;
   Ignored ignored_;
-  std::vector<std::string> fails_on_;
-  bool skips_initial_sync_ = false;
-  std::optional<std::uint64_t> event_limit_;
   bool keep_going_ = false;
   bool starts_cold_ = false;
 };

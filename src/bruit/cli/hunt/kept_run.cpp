@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -32,7 +31,7 @@ void keep_only(const fs::path& run, const fs::path& folder) {
   }
 }
 
-fs::path schedule_file_in(const fs::path& folder) { return folder / "schedule.txt"; }
+fs::path schedule_file_in(const fs::path& folder) { return folder / workbench::schedule_file_name; }
 
 // Writes the schedule of `test`, and returns `words` as a command.
 std::string store_schedule(const fs::path& folder, const workbench::HuntCase& test,
@@ -67,22 +66,18 @@ std::string replay_command_for(const std::string& file, std::span<const std::str
 
 KeptRun keep_run(const fs::path& folder, const workbench::TestJobs& jobs,
                  const workbench::HuntCase& test, const fs::path& run) {
-  KeptRun kept = keep_with_command(folder, test, run, jobs.command(test, schedule_file_in(folder)));
+  KeptRun kept = keep_with_command(
+      folder, test, run, jobs.command(test, schedule_file_in(folder), /*is_finding=*/false));
   kept.report = workbench::report::write_report(run);
   return kept;
 }
 
-// The long command reads the finding even if its schedule is empty, to compare the two runs.
 KeptRun keep_finding(const fs::path& folder, const workbench::TestJobs& jobs,
                      const workbench::HuntCase& test, const fs::path& run,
                      const workbench::SavedFinding& finding, std::span<const std::string> subject) {
   const fs::path file = folder / finding_file_name;
-  std::vector<std::string> words = jobs.command(test, file);
-  if (const auto bin = std::ranges::find(words, test.is_of_application() ? "--app" : "--bin");
-      std::find(words.begin(), bin, "--schedule") == bin) {
-    words.insert(bin, {"--schedule", file.string()});
-  }
-  KeptRun kept = keep_with_command(folder, test, run, std::move(words));
+  KeptRun kept =
+      keep_with_command(folder, test, run, jobs.command(test, file, /*is_finding=*/true));
   workbench::write_whole_file(file, to_text(finding));
   kept.replay_command = replay_command_for(short_path(file), subject);
   workbench::write_whole_file(run / workbench::report::replay_finding_file_name,
@@ -95,7 +90,7 @@ std::string keep_test(const fs::path& folder, const workbench::TestJobs& jobs,
                       const workbench::HuntCase& test) {
   const fs::path schedule = schedule_file_in(folder);
   keep_only(schedule, folder);
-  return store_schedule(folder, test, jobs.command(test, schedule));
+  return store_schedule(folder, test, jobs.command(test, schedule, /*is_finding=*/false));
 }
 
 std::string describe_undecided_test(std::string_view command) {

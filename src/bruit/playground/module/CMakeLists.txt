@@ -17,7 +17,7 @@ file(GLOB rooms CONFIGURE_DEPENDS
   "${source}/workbench/record/*.cpp" "${source}/workbench/judge/*.cpp")
 file(GLOB_RECURSE invariants CONFIGURE_DEPENDS "${source}/workbench/simulator/invariants/*.cpp")
 list(FILTER rooms EXCLUDE REGEX
-  "/(library_host|file_hashes|lines|parallel|store|run_settings|compressed_input|txn_.*|trace_detection|trace_reader|trace_writer|body_writer|packet_printer|timed_log|headline|stale_cause|record_file|input_file|suggestion)\\.cpp$")
+  "/(library_host|file_hashes|lines|parallel|store|run_settings|compressed_input|txn_.*|trace_detection|trace_reader|trace_writer|body_writer|packet_printer|timed_log|headline|stale_cause|record_file|sandbox_request|input_file|suggestion)\\.cpp$")
 add_executable(bruit ${core} ${rooms} ${invariants}
   module.cpp members.cpp workloads.cpp boost_json.cpp "${source}/workbench/simulator/members/cluster_options.cpp"
   "${source}/maelstrom/numbers/decimal.cpp" "${source}/maelstrom/errors.cpp" "${source}/maelstrom/json.cpp"

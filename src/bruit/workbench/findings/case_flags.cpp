@@ -251,6 +251,13 @@ void check_search_flags(std::span<const std::string> words) {
   }
 }
 
+std::vector<std::string> without_date_flag(std::vector<std::string> words) {
+  for (auto flag = words.begin(); (flag = std::find(flag, words.end(), "--date")) != words.end();) {
+    flag = words.erase(flag, flag + std::min<std::ptrdiff_t>(2, words.end() - flag));
+  }
+  return words;
+}
+
 std::vector<std::string> recorded_flags_of(const HuntCase& test) {
   std::vector<std::string> flags = flags_of(test);
   if (test.time == HuntTime::usual) flags.emplace_back("--skip-waiting");

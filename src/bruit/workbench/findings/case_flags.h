@@ -43,6 +43,9 @@ std::vector<std::string> split_flags(std::string_view line);
 // Checks that `words` are only `search_flags` with their values. It does not interpret the values.
 void check_search_flags(std::span<const std::string> words);
 
+// The flags of a search without each "--date" and its value.
+std::vector<std::string> without_date_flag(std::vector<std::string> words);
+
 // flags_of(test), and --skip-waiting for HuntTime::usual.
 std::vector<std::string> recorded_flags_of(const HuntCase& test);
 // The inverse, without the schedule. A long test gets `time_scale`.

@@ -17,6 +17,7 @@
 #include "bruit/workbench/basics/plain_text.h"
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/faults/schedule_words.h"
+#include "bruit/workbench/findings/case_flags.h"
 #include "bruit/workbench/findings/saved_finding.h"
 #include "bruit/workbench/options/date.h"
 

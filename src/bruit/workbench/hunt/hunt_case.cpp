@@ -6,6 +6,7 @@
 #include <array>
 #include <cmath>
 #include <memory>
+#include <utility>
 #include <variant>
 
 #include "bruit/core/duration.h"
@@ -40,32 +41,10 @@ Scenario whole_scenario(const HuntCase& test) {
   return scenario;
 }
 
-// How a test of a search is judged. A correct node may fail every operation of one kind under
-// faults, and among the few operations of a shrunk test of keys.
-void set_policy(const HuntCase& test, TestOptions& options) {
-  if (const auto& recorded = test.recorded_policy) {
-    options.policy.requires_proof = recorded->requires_proof;
-    options.policy.allows_failures = recorded->allows_failures;
-    options.policy.fails_on = recorded->fails_on;
-    return;
-  }
-  options.policy.requires_proof = true;
-  const bool is_keyed = has_keys(test.workload) || test.workload == Workload::lin_kv;
-  options.policy.allows_failures =
-      !test.scenario.faults.empty() || (test.scenario.operations && is_keyed);
-  // The nodes must also agree on a value that was never acknowledged.
-  if (test.workload == Workload::broadcast || test.workload == Workload::g_set) {
-    options.policy.fails_on = {"last-read-lacks"};
-  }
-}
-
-void add_policy_flags(const HuntCase& test, std::vector<std::string>& flags) {
-  TestOptions policy;
-  set_policy(test, policy);
-  if (policy.policy.requires_proof) flags.emplace_back("--require-proof");
-  if (policy.policy.allows_failures) flags.emplace_back("--allow-failures");
-  for (const std::string& kind : policy.policy.fails_on)
-    flags.insert(flags.end(), {"--fail-on", kind});
+void add_policy_flags(const HuntCase::Policy& policy, std::vector<std::string>& flags) {
+  if (policy.requires_proof) flags.emplace_back("--require-proof");
+  if (policy.allows_failures) flags.emplace_back("--allow-failures");
+  for (const std::string& kind : policy.fails_on) flags.insert(flags.end(), {"--fail-on", kind});
 }
 
 std::vector<std::string> application_flags_of(const HuntCase& test) {
@@ -145,6 +124,21 @@ Duration full_recovery(const HuntCase& test) {
          (test.is_of_application() ? Duration() : longest_shutdown(test.scenario));
 }
 
+// A correct node may fail every operation of one kind under faults, and among the few operations of
+// a shrunk test of keys.
+HuntCase::Policy policy_of(const HuntCase& test) {
+  if (test.recorded_policy) return *test.recorded_policy;
+  const bool is_keyed = has_keys(test.workload) || test.workload == Workload::lin_kv;
+  HuntCase::Policy policy{
+      .requires_proof = true,
+      .allows_failures = !test.scenario.faults.empty() || (test.scenario.operations && is_keyed)};
+  // The nodes must also agree on a value that was never acknowledged.
+  if (test.workload == Workload::broadcast || test.workload == Workload::g_set) {
+    policy.fails_on = {"last-read-lacks"};
+  }
+  return policy;
+}
+
 TestOptions options_of(const HuntCase& test) {
   TestOptions options;
   options.load.workload = test.workload;
@@ -169,7 +163,10 @@ TestOptions options_of(const HuntCase& test) {
   }
   options.policy.expected_reads = test.expected_reads;
   if (test.do_all_nodes_read) options.policy.reading_nodes = test.nodes;
-  set_policy(test, options);
+  HuntCase::Policy policy = policy_of(test);
+  options.policy.requires_proof = policy.requires_proof;
+  options.policy.allows_failures = policy.allows_failures;
+  options.policy.fails_on = std::move(policy.fails_on);
   return options;
 }
 
@@ -218,7 +215,7 @@ std::vector<std::string> flags_of(const HuntCase& test) {
   }
   if (test.time_scale) flags.insert(flags.end(), {"--network", "ideal"});
   if (test.time == HuntTime::virtual_time) flags.emplace_back("--virtual-time");
-  add_policy_flags(test, flags);
+  add_policy_flags(policy_of(test), flags);
   return flags;
 }
 

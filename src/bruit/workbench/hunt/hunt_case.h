@@ -1,4 +1,4 @@
-// HuntCase: one small test of a program, in the words of `bruit test`.
+// HuntCase: one small test of a search.
 #pragma once
 
 #include <chrono>
@@ -69,7 +69,7 @@ struct HuntCase {
   // Set in a long test (draw_case.h). Such a test has an ideal network, on which a message
   // that is held back does not block the others.
   std::optional<Duration> time_scale{};
-  bool has_sockets = false;  // TestJobs adds the flag.
+  bool has_sockets = false;  // The search's settings have the flag.
   SearchStage stage = SearchStage::random;
   std::vector<Aim> aims{};  // of its first fault and its second, if they strike a pilot
   // If the test has a crash or a broken disk and runs in virtual time, its schedule begins with a
@@ -135,14 +135,16 @@ std::size_t weight_of(const HuntCase& test);
 // again. Servers get more, because they detect failures by timeouts of many seconds.
 Duration full_recovery(const HuntCase& test);
 
-// They include the policy by which the test is judged, as the flags below do.
+// How the test is judged.
+HuntCase::Policy policy_of(const HuntCase& test);
+// They include that policy, as the flags below do.
 TestOptions options_of(const HuntCase& test);
 
 // Whether it knows --key-count.
 bool has_keys(Workload workload);
 
-// The flags of `bruit test` for it, but for the program, --schedule and --store. The inverse is in
-// findings/case_flags.h.
+// Its flags of `bruit test`, for users and for findings. They omit the program, --schedule and
+// --store. The inverse is in findings/case_flags.h.
 std::vector<std::string> flags_of(const HuntCase& test);
 // Its faults and operations, as a file for --schedule has them.
 std::string schedule_of(const HuntCase& test);

@@ -7,12 +7,16 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "bruit/workbench/hunt/hunt_case.h"
 #include "bruit/workbench/record/test_record.h"
 
 namespace bruit::workbench {
+
+// In the directory of a search, it has the schedule of the test that the search keeps.
+inline constexpr std::string_view schedule_file_name = "schedule.txt";
 
 class TestJobs {
  public:
@@ -39,9 +43,11 @@ class TestJobs {
   // Those that are running end without an outcome.
   virtual void cancel() = 0;
 
-  // The words behind `bruit` that run a test again whose schedule is in this file.
+  // The words after `bruit` with which a user runs a test again whose schedule is in this file. The
+  // command reads a finding even if its schedule is empty, to compare the two runs.
   virtual std::vector<std::string> command(const HuntCase& test,
-                                           const std::filesystem::path& schedule) const = 0;
+                                           const std::filesystem::path& schedule,
+                                           bool is_finding) const = 0;
 };
 
 }  // namespace bruit::workbench

@@ -1,8 +1,8 @@
 // The one judge of a run: a pure function from its evidence and a policy to its verdict.
 //
 // The policy consists of flags of `bruit test`. `bruit hunt` has no rule of its own for one run. It
-// passes flags and prints the same flags, so its command gives its verdict. Simulations have
-// the same judge.
+// prints the flags of the policy that it has chosen, so its command gives its verdict. Simulations
+// have the same judge.
 #pragma once
 
 #include <functional>

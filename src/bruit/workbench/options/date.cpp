@@ -110,11 +110,4 @@ std::string format_date(Date date) {
                      time.hours().count(), time.minutes().count(), time.seconds().count());
 }
 
-std::vector<std::string> without_date_flag(std::vector<std::string> words) {
-  for (auto flag = words.begin(); (flag = std::find(flag, words.end(), "--date")) != words.end();) {
-    flag = words.erase(flag, flag + std::min<std::ptrdiff_t>(2, words.end() - flag));
-  }
-  return words;
-}
-
 }  // namespace bruit::workbench

@@ -4,7 +4,6 @@
 #include <chrono>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace bruit::workbench {
 
@@ -26,8 +25,5 @@ Date parse_date(std::string_view text,
 
 // As in "2027-03-01T12:00:00Z", which parse_date() reads.
 std::string format_date(Date date);
-
-// The words of a command line without each "--date" and its value.
-std::vector<std::string> without_date_flag(std::vector<std::string> words);
 
 }  // namespace bruit::workbench

@@ -1,6 +1,7 @@
 // TestOptions: all that decides what a test does, apart from the program under test. It has four
 // parts, and a function that needs only one of them takes that part. Names and defaults are
-// Maelstrom's (`maelstrom test --help`), where it has them.
+// Maelstrom's (`maelstrom test --help`), where it has them. A new field also belongs in
+// record/option_fields.h, through which a search sends its tests.
 #pragma once
 
 #include <chrono>

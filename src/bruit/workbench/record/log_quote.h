@@ -22,14 +22,6 @@ class LineKinds {
     bool precedes_load = false;
   };
 
-  // Beyond a bound, a new kind is not remembered.
-  Novelty add(std::string_view host, std::string_view line, Origin origin);
-  bool contains(std::string_view host, std::string_view line) const;
-  // Whether no run of a service has repeated this kind once the load had begun. "Connected" is such
-  // a line, and tells of a lost connection if it occurs again.
-  bool is_rare(std::string_view host, std::string_view line) const;
-
- private:
   // The lines that are equal apart from all their numbers.
   struct Shape {
     bool has_repeated = false;
@@ -38,9 +30,23 @@ class LineKinds {
     std::map<std::size_t, std::set<std::string>>
         numbers;  // the first few, by the place of the word
   };
+  using Shapes = std::unordered_map<std::uint64_t, Shape>;
+
+  // Beyond a bound, a new kind is not remembered.
+  Novelty add(std::string_view host, std::string_view line, Origin origin);
+  bool contains(std::string_view host, std::string_view line) const;
+  // Whether no run of a service has repeated this kind once the load had begun. "Connected" is such
+  // a line, and tells of a lost connection if it occurs again.
+  bool is_rare(std::string_view host, std::string_view line) const;
+
+  // For the writer and the reader of a record.
+  const Shapes& shapes() const { return shapes_; }
+  Shapes& shapes() { return shapes_; }
+
+ private:
   static bool has_new_number(const Shape& shape, std::string_view text);
 
-  std::unordered_map<std::uint64_t, Shape> shapes_;
+  Shapes shapes_;
 };
 
 // The sentence that introduces a CommandRun::quote, with that quote.

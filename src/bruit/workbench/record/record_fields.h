@@ -1,15 +1,10 @@
-// The fields of each struct in record.json. The writer and the reader both follow these lists.
+// The fields of each struct in a record. The writer and the reader both follow these lists.
 #pragma once
 
-#include <concepts>
-#include <type_traits>
-
+#include "bruit/workbench/record/json_fields.h"
 #include "bruit/workbench/record/test_record.h"
 
 namespace bruit::workbench {
-
-template <typename Value, typename Struct>
-concept Of = std::same_as<std::remove_const_t<Value>, Struct>;
 
 void each_field(Of<NamedOperation> auto& value, auto& field) {
   field("index", value.index);
@@ -155,6 +150,42 @@ void each_field(Of<DiskObservations> auto& value, auto& field) {
   field("has_idle_faults", value.has_idle_faults);
 }
 
+void each_field(Of<Success> auto& value, auto& field) {
+  field("node", value.node);
+  field("completed", value.completed);
+  field("invoked", value.invoked);
+}
+
+void each_field(Of<KeyAccess> auto& value, auto& field) {
+  field("kind", value.kind);
+  field("key", value.key);
+}
+
+void each_field(Of<TimedOperation> auto& value, auto& field) {
+  field("at", value.at);
+  field("client", value.client);
+  field("verb", value.what.verb);
+  field("arguments", value.what.arguments);
+  field("steps", value.what.steps);
+  field("is_for_node", value.is_for_node);
+}
+
+void each_field(Of<ClientObservations> auto& value, auto& field) {
+  field("successes", value.successes);
+  field("reading_nodes", value.reading_nodes);
+  field("load", value.load);
+  field("timeouts", value.timeouts.count);
+  field("last_timeout_operation", value.timeouts.last_operation);
+  field("last_timeout_invoked", value.timeouts.last_invoked);
+}
+
+void each_field(Of<LineKinds::Shape> auto& value, auto& field) {
+  field("has_repeated", value.has_repeated);
+  field("is_rare", value.is_rare);
+  field("runs", value.runs);
+  field("numbers", value.numbers);
+}
+
 void each_field(Of<FileUses> auto& value, auto& field) {
   field("project", value.project);
   field("are_private", value.are_private);
@@ -195,6 +226,12 @@ void each_field(Of<TestRecord> auto& value, auto& field) {
   field("verdict", value.verdict);
   field("seen", value.seen);
   field("repeatability", value.repeatability);
+}
+
+// What only a complete record has.
+void each_further_field(Of<TestRecord> auto& value, auto& field) {
+  field("clients", value.seen.clients);
+  field("log_lines", value.seen.application.log_lines.shapes());
 }
 
 }  // namespace bruit::workbench

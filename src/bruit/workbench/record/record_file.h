@@ -15,7 +15,9 @@ inline constexpr std::string_view record_file_name = "record.json";
 // It omits Observations::clients and ApplicationObservations::log_lines, which follow from the
 // history and the timed log of the run.
 std::string to_json(const TestRecord& record);
-// Returns nothing if the text is damaged, or has a later version.
+// It has those too. A test sends this form to its search.
+std::string to_complete_json(const TestRecord& record);
+// Reads either form. Returns nothing if the text is damaged, or has a later version.
 std::optional<TestRecord> parse_record(std::string_view text);
 // The same for the file of a run, which may also be missing.
 std::optional<TestRecord> read_record_file(const std::filesystem::path& run);

@@ -36,8 +36,8 @@ struct ClientObservations {
     Duration last_invoked{};
   };
 
-  std::vector<Success> successes{};    // of a probe or a pilot, in the order of their completion
-  std::uint32_t reading_nodes = 0;     // of a probe: how many nodes answered a final read
+  std::vector<Success> successes{};    // in the order of their completion
+  std::uint32_t reading_nodes = 0;     // how many nodes answered a read
   std::vector<TimedOperation> load{};  // if the test is invalid, and its operations were drawn
   Timeouts timeouts{};                 // if it is invalid
 };

@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <sstream>
 #include <utility>
 #include <vector>
 
+#include "bruit/core/fnv.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/judge/application_rules.h"
 #include "bruit/workbench/judge/disk_events.h"
@@ -15,6 +17,7 @@
 #include "bruit/workbench/judge/judge.h"
 #include "bruit/workbench/judge/results.h"
 #include "bruit/workbench/record/record_file.h"
+#include "bruit/workbench/runs/client_observations.h"
 #include "bruit/workbench/runs/jepsen_log.h"
 #include "bruit/workbench/runs/run_tables.h"
 #include "bruit/workbench/runs/server_verdict.h"
@@ -56,6 +59,8 @@ class Conclusion {
       run.store_error = error.what();
       if (trace) save_without_trace(run, trace);
     }
+    if (recording_.completes_record) complete_record(run.verdict);
+    run.record = std::move(record_);
   }
 
  private:
@@ -223,9 +228,8 @@ class Conclusion {
     return map;
   }
 
-  // Without a failure, the end of a long log is kept.
-  void write_timed_log(const Verdict& verdict) const {
-    if (programs_ == nullptr || programs_->timed_log.empty()) return;
+  // The times around which a long log is kept. Without a failure, its end is kept.
+  std::vector<Time> focus_of(const Verdict& verdict) const {
     std::vector<Time> focus;
     for (const Verdict::Finding& finding : verdict.findings) {
       if (finding.time) focus.push_back(engine_.started_at() + *finding.time);
@@ -233,9 +237,34 @@ class Conclusion {
         focus.push_back(engine_.started_at() + operation.end());
       }
     }
+    return focus;
+  }
+
+  void complete_record(const Verdict& verdict) {
+    const TestOptions& options = engine_.options();
+    if (!options.environment.application) {
+      record_.seen.clients = observe_clients(engine_.history(), options, record_.verdict);
+    } else if (!options.faults.scenario || options.faults.scenario->faults.empty()) {
+      observe_log_lines(verdict, record_.seen.application);
+    }
+  }
+
+  // These are the lines that the run stores, so their number is bounded.
+  void observe_log_lines(const Verdict& verdict, ApplicationObservations& seen) const {
+    if (programs_->timed_log.empty()) return;
+    std::stringstream stored;
+    programs_->timed_log.write(stored, focus_of(verdict));
+    for (const LogLine& line : read_timed_log(stored)) {
+      seen.log_lines.add(line.node, line.text,
+                         {core::fnv1a(std::string_view(line.node)), line.at < seen.setup_length});
+    }
+  }
+
+  void write_timed_log(const Verdict& verdict) const {
+    if (programs_ == nullptr || programs_->timed_log.empty()) return;
     store_.write_file(timed_log_name, [&](std::ostream& out) {
       GzipOutput packed(out);
-      programs_->timed_log.write(packed.stream(), focus);
+      programs_->timed_log.write(packed.stream(), focus_of(verdict));
       packed.finish();
     });
   }

@@ -1,5 +1,5 @@
-// ProcessJobs: the tests of a hunt as processes of `bruit test`, so that a test that is found is
-// run again by the very command that found it, and none disturbs another.
+// ProcessJobs: the tests of a search as child processes, so that none disturbs another. Each gets a
+// TestRequest, and returns its record.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +15,16 @@
 #include "bruit/workbench/nodes/processes/descendants.h"
 #include "bruit/workbench/nodes/processes/guardian.h"
 #include "bruit/workbench/runs/job_pace.h"
+#include "bruit/workbench/runs/program_settings.h"
 #include "bruit/workbench/runs/warm_starts.h"
 
 namespace bruit::workbench {
 
 struct ProcessJobOptions {
-  std::filesystem::path bruit{};               // runs in place of this build, if it is set
-  std::vector<std::string> flags;              // of `bruit test`, for every test
-  std::string program;                         // --bin, absolute, or --app
-  std::vector<std::string> arguments;          // of the program
-  std::filesystem::path folder;                // absolute; each test gets a folder in it
-  std::size_t width = 1;                       // most at once; fewer on a machine that is busy
-  bool skips_waiting = false;                  // `flags` say so
-  bool has_sockets = false;                    // likewise
-  std::optional<std::uint64_t> event_limit{};  // instead of the default for the test's cluster
+  std::filesystem::path bruit{};  // runs in place of this build, if it is set
+  ProgramSettings settings{};
+  std::filesystem::path folder{};  // absolute; each test gets a directory in it
+  std::size_t width = 1;           // the most tests at once; fewer run on a busy machine
   // A test in virtual time is stopped once it has taken longer than it would in real time.
   bool stops_slow_tests = true;
   bool has_warm_starts = false;
@@ -49,8 +45,8 @@ class ProcessJobs final : public TestJobs {
   void interrupt() override;
   // With all that their nodes have started.
   void cancel() override;
-  std::vector<std::string> command(const HuntCase& test,
-                                   const std::filesystem::path& schedule) const override;
+  std::vector<std::string> command(const HuntCase& test, const std::filesystem::path& schedule,
+                                   bool is_finding) const override;
 
  private:
   struct Job {
@@ -59,17 +55,23 @@ class ProcessJobs final : public TestJobs {
     HuntCase test;
     JobPace::Clock::time_point began;
     JobPace::Clock::duration planned{};
-    std::string said;  // on stderr
+    std::string unsent{};  // the rest of its request
+    std::string output{};  // on stdout
+    std::string said{};    // on stderr
+    bool is_output_open = true;
     std::optional<JobPace::Clock::time_point> found_slow{};
     bool was_stopped = false;
   };
-  Done read_files(std::uint64_t ticket, Job& job);
+  static void send_request(Job& job);
+  void wait_for_pipes() const;
+  Done read_reply(std::uint64_t ticket, Job& job);
+  bool has_sockets(const HuntCase& test) const;
   bool is_slower_than_real_time(const Job& job) const;
   static void ask_to_stop(Job& job);
   // Stops the job if it is too slow. Returns whether it has not reacted to that.
   bool stop_if_slow(Job& job) const;
   Done finish(std::uint64_t ticket, Job& job);
-  std::vector<std::string> cache_flags(const HuntCase& test) const;
+  SearchCache cache_of(const HuntCase& test) const;
   bool is_job(pid_t process) const;
   void end_job(std::uint64_t ticket);
 

@@ -28,7 +28,8 @@ std::optional<TestJobs::Done> StrategyJobs::wait(std::chrono::milliseconds timeo
 }
 
 std::vector<std::string> StrategyJobs::command(const HuntCase& test,
-                                               const std::filesystem::path& schedule) const {
+                                               const std::filesystem::path& schedule,
+                                               bool /*is_finding*/) const {
   HuntCase whole = test;
   whole.recovery = options_for(test).test.load.recovery;
   std::vector<std::string> words{"test"};

@@ -32,8 +32,8 @@ class StrategyJobs final : public TestJobs {
   void start(const HuntCase& test, std::uint64_t ticket) override;
   std::optional<Done> wait(std::chrono::milliseconds timeout) override;
   void cancel() override { running_.clear(); }
-  std::vector<std::string> command(const HuntCase& test,
-                                   const std::filesystem::path& schedule) const override;
+  std::vector<std::string> command(const HuntCase& test, const std::filesystem::path& schedule,
+                                   bool is_finding) const override;
 
   // The simulation that runs and judges `test`.
   SimulationOptions options_for(const HuntCase& test) const;

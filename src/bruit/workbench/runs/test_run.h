@@ -14,7 +14,7 @@
 #include "bruit/workbench/judge/headline.h"
 #include "bruit/workbench/nodes/processes/child_process.h"
 #include "bruit/workbench/options/test_options.h"
-#include "bruit/workbench/record/verdict.h"
+#include "bruit/workbench/record/test_record.h"
 #include "bruit/workbench/runs/real_time.h"
 #include "bruit/workbench/runs/storm_guard.h"
 
@@ -30,6 +30,7 @@ struct TestRun {
   std::filesystem::path folder;       // store/<workload>/<time>
   std::optional<std::filesystem::path> report;  // its report.html
   std::string store_error;  // the first file that could not be written, and why; empty: all were
+  TestRecord record;        // complete only if the recording asks for that
 };
 
 // What is kept of a run besides its results and history.
@@ -45,6 +46,8 @@ struct Recording {
   std::string command_line{};
   // If set, a StormGuard watches the programs, and calls this.
   StormGuard::OnStorm on_storm{};
+  // TestRun::record also gets the observations that only a search needs.
+  bool completes_record = false;
 };
 
 // Runs node processes, in virtual time if the options say so, and writes everything below `store`.

@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/output/search/summary_report.h"
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/hunt/planning/planning.h"
 #include "bruit/workbench/record/verdict.h"
 
 namespace bruit::cli {

@@ -79,7 +79,8 @@ class ChildProcess {
   int release_stdin();
   int release_stdout();
   int release_stderr();
-  // To be read from, while they are not handed over.
+  // To be written to or read from, while they are not handed over.
+  int standard_input() const { return stdin_; }
   int standard_output() const { return stdout_; }
   int standard_error() const { return stderr_; }
 
