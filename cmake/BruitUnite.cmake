@@ -42,7 +42,8 @@ endfunction()
 # bruit_optimised_first(PROGRAM): for one that has units at -Og, and simulates. Of an inline function that several units
 # have the linker takes the first, so the optimised units stand before the others.
 function(bruit_optimised_first program)
-  foreach(library bruit_core bruit_maelstrom bruit_broadcast_node bruit_workbench_hot bruit_workbench)
+  foreach(library bruit_core bruit_maelstrom bruit_broadcast_node bruit_workbench_hot bruit_simulator_hot
+          bruit_checkers_hot bruit_checkers bruit_workbench bruit_simulator)
     target_link_options(${program} PRIVATE "$<TARGET_OBJECTS:${library}>")
   endforeach()
 endfunction()

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/workbench/findings/saved_finding.h"
+#include "bruit/search/findings/saved_finding.h"
 #include "fuzz/require.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -7,10 +7,10 @@
 #include <string>
 #include <variant>
 
-#include "bruit/workbench/basics/workload.h"
-#include "bruit/workbench/check/table.h"
-#include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/results_text.h"
+#include "bruit/basics/workload.h"
+#include "bruit/checkers/history/history_io.h"
+#include "bruit/checkers/history/results_text.h"
+#include "bruit/checkers/table.h"
 #include "bruit/workbench/judge/results.h"
 #include "fuzz/require.h"
 

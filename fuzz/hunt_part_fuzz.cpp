@@ -4,7 +4,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "bruit/workbench/findings/hunt_part.h"
+#include "bruit/search/findings/hunt_part.h"
 #include "fuzz/require.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -6,10 +6,10 @@
 #include <stdexcept>
 #include <string>
 
-#include "bruit/workbench/check/kafka/kafka.h"
-#include "bruit/workbench/check/kafka/kafka_words.h"
-#include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/results_text.h"
+#include "bruit/checkers/history/history_io.h"
+#include "bruit/checkers/history/results_text.h"
+#include "bruit/checkers/kafka/kafka.h"
+#include "bruit/checkers/kafka/kafka_words.h"
 #include "fuzz/require.h"
 
 using namespace bruit::workbench;

@@ -4,8 +4,8 @@
 #include <memory>
 #include <string_view>
 
+#include "bruit/simulator/simulation.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/workloads/workloads.h"
 #include "fuzz/require.h"
 

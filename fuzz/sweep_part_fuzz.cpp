@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/workbench/simulator/sweep/sweep_part.h"
+#include "bruit/simulator/sweep/sweep_part.h"
 #include "fuzz/require.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -5,11 +5,11 @@
 #include <sstream>
 #include <string>
 
-#include "bruit/workbench/check/txn/list_append.h"
-#include "bruit/workbench/check/txn/rw_register.h"
-#include "bruit/workbench/check/txn/txn_words.h"
-#include "bruit/workbench/history/results_text.h"
-#include "bruit/workbench/history/txn_history_reader.h"
+#include "bruit/checkers/history/results_text.h"
+#include "bruit/checkers/history/txn_history_reader.h"
+#include "bruit/checkers/txn/list_append.h"
+#include "bruit/checkers/txn/rw_register.h"
+#include "bruit/checkers/txn/txn_words.h"
 #include "fuzz/require.h"
 
 using namespace bruit::workbench;

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "bruit/checkers/history/edn.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/nodes/services.h"
 #include "bruit/workbench/workloads/workloads.h"
 

@@ -9,7 +9,7 @@ export default [
   { ignores: ["**/web/**"], languageOptions: { globals: globals.node } },
   {
     // The scripts of a report are concatenated into one page and share these names.
-    files: ["src/bruit/workbench/report/web/*.js"],
+    files: ["src/bruit/report/web/*.js"],
     languageOptions: { sourceType: "script", globals: { bruit: "readonly", Chart: "readonly" } },
   },
 ];

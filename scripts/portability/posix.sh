@@ -4,11 +4,11 @@
 set -euo pipefail
 
 readonly build=$1
-readonly workbench='Program|ChildProcess|Guardian|Descendants|LastWords|Silence|LateSilence|NodeLog|ProcessJobsTest'
-readonly tests="^(workbench\.($workbench)\.|cli\..*(BadNode|ReferenceNode|SkipWaiting)|(realtime|verdicts)\..*(Ending|EachInterrupt|TestCommand|Nemesis|Conduct))"
+readonly workbench='Program|ChildProcess|Guardian|Descendants|LastWords|Silence|LateSilence|NodeLog'
+readonly tests="^(workbench\.($workbench)\.|search\.ProcessJobsTest\.|cli\..*(BadNode|ReferenceNode|SkipWaiting)|(realtime|verdicts)\..*(Ending|EachInterrupt|TestCommand|Nemesis|Conduct))"
 
 trap 'cmake -DBRUIT_PLATFORM=linux "$build" > /dev/null' EXIT
 cmake -DBRUIT_PLATFORM=posix "$build" > /dev/null
-cmake --build "$build" --target workbench_test cli_test realtime_test verdicts_test
+cmake --build "$build" --target workbench_test search_test cli_test realtime_test verdicts_test
 ctest --test-dir "$build" --tests-regex "$tests" --output-on-failure --no-tests=error --parallel 4
 "$(dirname "$0")/hunt-finds-bug.sh" "$build/bin/bruit"

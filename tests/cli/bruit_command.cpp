@@ -7,7 +7,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "bruit/workbench/history/compressed_input.h"
+#include "bruit/checkers/history/compressed_input.h"
 #include "places.h"
 
 namespace bruit::cli {

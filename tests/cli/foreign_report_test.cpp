@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/history/compressed_output.h"
+#include "bruit/checkers/history/compressed_output.h"
 #include "cli/bruit_command.h"
 
 namespace bruit::cli::foreign_report_test {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "bruit/cli/output/search/hunt_report.h"
-#include "bruit/workbench/hunt/draw_case.h"
-#include "bruit/workbench/hunt/smaller_cases.h"
+#include "bruit/search/draw_case.h"
+#include "bruit/search/smaller_cases.h"
 #include "bruit/workbench/workloads/challenge.h"
 #include "cli/bruit_command.h"
 

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/basics/plain_text.h"
+#include "bruit/basics/plain_text.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/options/node_list.h"

@@ -16,9 +16,9 @@
 #include "bruit/cli/flags/socket_flags.h"
 #include "bruit/cli/flags/test_flags.h"
 #include "bruit/cli/flags/verdict_flags.h"
+#include "bruit/search/draw_case.h"
+#include "bruit/search/jobs/program_settings.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/hunt/draw_case.h"
-#include "bruit/workbench/runs/program_settings.h"
 
 namespace bruit::cli::run_test_command_test {
 namespace {

@@ -8,7 +8,7 @@
 #include <fstream>
 #include <string>
 
-#include "bruit/workbench/simulator/sweep/sweep_part.h"
+#include "bruit/simulator/sweep/sweep_part.h"
 #include "cli/bruit_command.h"
 
 namespace bruit::cli::sweep_command_test {

@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <vector>
 
-#include "bruit/workbench/simulator/explore.h"
+#include "bruit/simulator/explore.h"
 
 namespace bruit::workbench {
 namespace {

@@ -7,9 +7,9 @@
 #include <cstdlib>
 #include <string>
 
+#include "bruit/simulator/simulation.h"
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/fault_kinds.h"
-#include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench {
 namespace {

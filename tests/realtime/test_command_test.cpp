@@ -7,8 +7,8 @@
 #include <cstdlib>
 #include <regex>
 
+#include "bruit/checkers/history/edn.h"
 #include "bruit/platform/wait_state.h"
-#include "bruit/workbench/history/edn.h"
 #include "cli/bruit_command.h"
 #include "places.h"
 

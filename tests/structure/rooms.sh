@@ -4,7 +4,7 @@
 #   rooms.sh SOURCE_FOLDER EXCEPTIONS
 #
 # A folder with a README.md is a room, and a file belongs to the nearest room above it. The README's line
-# "May use: core, workbench/basics." names the rooms that its files may include, "nothing" if none. No room may
+# "May use: core, workbench/options." names the rooms that its files may include, "nothing" if none. No room may
 # use one that uses it, straight or through others. A line of EXCEPTIONS is an #include that breaks the rule
 # today: "FILE -> FILE"; one that is not needed any more is an error, so that the list only gets shorter.
 # Below SOURCE_FOLDER no folder has more than 25 sources side by side, a .h and its .cpp counted as one. scripts/lint limits

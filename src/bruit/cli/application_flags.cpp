@@ -12,9 +12,9 @@
 #include "bruit/application/file/application_file.h"
 #include "bruit/cli/hints/stray_argument.h"
 #include "bruit/core/duration.h"
+#include "bruit/search/findings/case_flags.h"
+#include "bruit/search/planning/planning.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/findings/case_flags.h"
-#include "bruit/workbench/hunt/planning/planning.h"
 #include "bruit/workbench/runs/system_obstacles.h"
 #include "bruit/workbench/workloads/steps.h"
 

@@ -14,6 +14,9 @@
 #include <string>
 #include <vector>
 
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/say.h"
+#include "bruit/checkers/history/results_text.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/fault_flags.h"
 #include "bruit/cli/flags/idle_test_flags.h"
@@ -33,16 +36,13 @@
 #include "bruit/flag_parsers/every_option.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/platform/files.h"
+#include "bruit/report/report.h"
+#include "bruit/simulator/simulated_run.h"
 #include "bruit/terminal/table.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/cutting_partitions.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario.h"
-#include "bruit/workbench/history/results_text.h"
-#include "bruit/workbench/report/report.h"
 #include "bruit/workbench/runs/test_run.h"
-#include "bruit/workbench/simulator/simulated_run.h"
 #include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {

@@ -11,22 +11,22 @@
 #include <system_error>
 #include <vector>
 
+#include "bruit/basics/say.h"
+#include "bruit/checkers/history/edn_fields.h"
+#include "bruit/checkers/history/history_io.h"
+#include "bruit/checkers/history/results_text.h"
+#include "bruit/checkers/recorded_history.h"
+#include "bruit/checkers/table.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/verdict_text.h"
 #include "bruit/cli/stored/history_check.h"
 #include "bruit/cli/stored/latest.h"
+#include "bruit/report/diagnosis.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/check/recorded_history.h"
-#include "bruit/workbench/check/table.h"
-#include "bruit/workbench/history/edn_fields.h"
-#include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/results_text.h"
 #include "bruit/workbench/judge/results.h"
 #include "bruit/workbench/record/verdict.h"
-#include "bruit/workbench/report/diagnosis.h"
 
 namespace bruit::cli {
 namespace {

@@ -20,6 +20,8 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/basics/say.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/complete_flags.h"
 #include "bruit/cli/flags/help_guide.h"
@@ -36,8 +38,6 @@
 #include "bruit/terminal/help_formatter.h"
 #include "bruit/terminal/hints.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {
 namespace {

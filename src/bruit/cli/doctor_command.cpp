@@ -11,11 +11,11 @@
 
 #include "bruit/application/images/engine.h"
 #include "bruit/application/images/images.h"
+#include "bruit/basics/say.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/sandbox/sandbox.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/runs/system_obstacles.h"
 
 namespace bruit::cli {

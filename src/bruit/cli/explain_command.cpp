@@ -17,6 +17,11 @@
 #include <variant>
 #include <vector>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/typed_text.h"
+#include "bruit/checkers/history/history_io.h"
+#include "bruit/checkers/recorded_history.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/verdict_text.h"
@@ -25,19 +30,14 @@
 #include "bruit/cli/stored/run_folder.h"
 #include "bruit/flag_parsers/read_number.h"
 #include "bruit/maelstrom/json.h"
+#include "bruit/report/explanation_text.h"
+#include "bruit/report/failure.h"
+#include "bruit/report/messages/stale_replies.h"
+#include "bruit/report/read_run.h"
+#include "bruit/report/story.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/typed_text.h"
-#include "bruit/workbench/check/recorded_history.h"
-#include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/judge/results.h"
 #include "bruit/workbench/record/verdict.h"
-#include "bruit/workbench/report/explanation_text.h"
-#include "bruit/workbench/report/failure.h"
-#include "bruit/workbench/report/messages/stale_replies.h"
-#include "bruit/workbench/report/read_run.h"
-#include "bruit/workbench/report/story.h"
 #include "bruit/workbench/trace/trace_reader.h"
 
 namespace bruit::cli {

@@ -17,6 +17,9 @@
 #include <thread>
 #include <vector>
 
+#include "bruit/basics/figures.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/say.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/explore_flags.h"
 #include "bruit/cli/flags/fault_flags.h"
@@ -35,12 +38,9 @@
 #include "bruit/flag_parsers/duration_option.h"
 #include "bruit/flag_parsers/number_check.h"
 #include "bruit/node_program/strategy_flags.h"
-#include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/say.h"
+#include "bruit/simulator/explore.h"
+#include "bruit/simulator/time_needed.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/simulator/explore.h"
-#include "bruit/workbench/simulator/time_needed.h"
 #include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {

@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "bruit/basics/say.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/hunt/finding_replay.h"
@@ -25,7 +26,6 @@
 #include "bruit/cli/output/output_file.h"
 #include "bruit/cli/output/search/hunt_report.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/say.h"
 
 namespace bruit::cli {
 namespace {

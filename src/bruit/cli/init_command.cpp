@@ -15,15 +15,15 @@
 #include "bruit/application/file/application_file.h"
 #include "bruit/application/images/images.h"
 #include "bruit/application/init/sources.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/input_file.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/verdict_text.h"
 #include "bruit/platform/descriptor.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/input_file.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {
 namespace {

@@ -10,12 +10,12 @@
 #include <string>
 #include <vector>
 
+#include "bruit/basics/say.h"
+#include "bruit/basics/sort_by.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/journal/journal_file.h"
 #include "bruit/terminal/table.h"
-#include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/basics/sort_by.h"
 
 namespace bruit::cli {
 namespace {

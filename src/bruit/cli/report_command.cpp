@@ -8,13 +8,13 @@
 #include <string>
 #include <system_error>
 
+#include "bruit/checkers/history/store.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/stored/examined_run.h"
 #include "bruit/cli/stored/run_folder.h"
+#include "bruit/report/report.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/history/store.h"
-#include "bruit/workbench/report/report.h"
 
 namespace bruit::cli {
 namespace {

@@ -10,13 +10,13 @@
 #include <utility>
 
 #include "bruit/application/file/application_file.h"
+#include "bruit/basics/say.h"
 #include "bruit/cli/application_flags.h"
 #include "bruit/cli/flags/fault_flags.h"
 #include "bruit/cli/flags/socket_flags.h"
 #include "bruit/cli/interrupt.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/run_report.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/record/record_file.h"
 #include "bruit/workbench/runs/test_run.h"
 

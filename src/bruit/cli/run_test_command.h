@@ -2,7 +2,7 @@
 // and the help omits it.
 #pragma once
 
-#include "bruit/workbench/runs/test_request.h"
+#include "bruit/search/jobs/test_request.h"
 
 namespace bruit::cli {
 

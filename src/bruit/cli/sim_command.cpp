@@ -15,6 +15,8 @@
 #include <thread>
 #include <vector>
 
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/say.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/simulation_flags.h"
 #include "bruit/cli/interrupt.h"
@@ -28,13 +30,11 @@
 #include "bruit/cli/single_run.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/flag_parsers/number_check.h"
+#include "bruit/simulator/shrink.h"
+#include "bruit/simulator/simulation_batch.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/simulator/shrink.h"
-#include "bruit/workbench/simulator/simulation_batch.h"
 #include "bruit/workbench/trace/packet_printer.h"
 
 namespace bruit::cli {

@@ -10,15 +10,15 @@
 #include <iostream>
 #include <optional>
 
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/say.h"
+#include "bruit/checkers/history/compressed_output.h"
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/output_file.h"
 #include "bruit/cli/output/status_line.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/say.h"
+#include "bruit/report/report.h"
+#include "bruit/simulator/shrink.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/history/compressed_output.h"
-#include "bruit/workbench/report/report.h"
-#include "bruit/workbench/simulator/shrink.h"
 #include "bruit/workbench/trace/trace_writer.h"
 
 namespace bruit::cli {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "bruit/cli/output/output_file.h"
-#include "bruit/workbench/simulator/simulation.h"
+#include "bruit/simulator/simulation.h"
 
 namespace bruit::cli {
 

@@ -14,6 +14,10 @@
 #include <thread>
 #include <vector>
 
+#include "bruit/basics/input_file.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/plain_text.h"
+#include "bruit/basics/say.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/shard_flag.h"
 #include "bruit/cli/flags/simulation_flags.h"
@@ -28,13 +32,9 @@
 #include "bruit/cli/output/sweep_plot.h"
 #include "bruit/cli/output/sweep_report.h"
 #include "bruit/flag_parsers/number_check.h"
+#include "bruit/simulator/sweep/sweep.h"
+#include "bruit/simulator/sweep/sweep_part.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/input_file.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/plain_text.h"
-#include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/simulator/sweep/sweep.h"
-#include "bruit/workbench/simulator/sweep/sweep_part.h"
 
 namespace bruit::cli {
 namespace {

@@ -13,8 +13,8 @@
 
 #include "bruit/core/make_strategy.h"
 #include "bruit/serve/live_request.h"
+#include "bruit/simulator/sweep/lower_bound.h"
 #include "bruit/workbench/faults/scenario.h"
-#include "bruit/workbench/simulator/sweep/lower_bound.h"
 
 namespace bruit::serve {
 namespace {

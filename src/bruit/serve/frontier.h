@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "bruit/workbench/simulator/simulation.h"
+#include "bruit/simulator/simulation.h"
 
 namespace bruit::serve {
 

@@ -14,13 +14,13 @@
 #include <variant>
 #include <vector>
 
+#include "bruit/checkers/history/cluster.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/serve/own_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/history/cluster.h"
 
 namespace bruit::serve {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/simulator/simulation.h"
+#include "bruit/simulator/simulation.h"
 
 namespace bruit::serve {
 

@@ -14,13 +14,13 @@
 #include <variant>
 #include <vector>
 
+#include "bruit/basics/figures.h"
+#include "bruit/checkers/history/cluster.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/make_strategy.h"
-#include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/faults/fault_state.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/history/cluster.h"
 
 namespace bruit::serve {
 namespace {

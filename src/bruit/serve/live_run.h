@@ -9,7 +9,7 @@
 #include <string>
 
 #include "bruit/serve/live_request.h"
-#include "bruit/workbench/simulator/simulation.h"
+#include "bruit/simulator/simulation.h"
 
 namespace bruit::serve {
 

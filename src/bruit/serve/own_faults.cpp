@@ -4,9 +4,9 @@
 #include <chrono>
 #include <string_view>
 
+#include "bruit/basics/sort_by.h"
 #include "bruit/core/duration.h"
 #include "bruit/serve/live_request.h"
-#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/faults/scenario_text.h"
 
 namespace bruit::serve {

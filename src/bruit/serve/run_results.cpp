@@ -12,9 +12,9 @@
 #include <variant>
 #include <vector>
 
+#include "bruit/checkers/history/edn.h"
+#include "bruit/checkers/history/edn_json.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/history/edn.h"
-#include "bruit/workbench/history/edn_json.h"
 
 namespace bruit::serve {
 namespace {

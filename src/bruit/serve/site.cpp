@@ -6,17 +6,17 @@
 #include <boost/json/serialize.hpp>
 #include <optional>
 
+#include "bruit/checkers/history/edn_json.h"
+#include "bruit/checkers/history/history_io.h"
+#include "bruit/checkers/history/run_settings.h"
+#include "bruit/checkers/stored_run.h"
+#include "bruit/report/report.h"
+#include "bruit/report/run_record.h"
 #include "bruit/serve/frontier.h"
 #include "bruit/serve/live_request.h"
 #include "bruit/serve/live_run.h"
 #include "bruit/serve/run_results.h"
 #include "bruit/serve/token.h"
-#include "bruit/workbench/check/stored_run.h"
-#include "bruit/workbench/history/edn_json.h"
-#include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/run_settings.h"
-#include "bruit/workbench/report/report.h"
-#include "bruit/workbench/report/run_record.h"
 #include "bruit_serve/embedded.h"
 
 namespace bruit::serve {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "bruit/cli/flags/explore_flags.h"
-#include "bruit/workbench/hunt/planning/planning.h"
+#include "bruit/search/planning/planning.h"
 #include "cli/bruit_command.h"
 
 namespace bruit::cli::fault_names_test {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "bruit/workbench/simulator/members/key_disk.h"
+#include "bruit/simulator/members/key_disk.h"
 #include "core/keys/site.h"
 
 namespace bruit::core::keys::expiry_test {

@@ -12,7 +12,7 @@
 #include <string>
 
 #include "bruit/core/keys/replica.h"
-#include "bruit/workbench/simulator/members/key_disk.h"
+#include "bruit/simulator/members/key_disk.h"
 
 namespace bruit::core::keys::random_sync_test {
 namespace {

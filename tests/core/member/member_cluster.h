@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "bruit/core/member/member.h"
-#include "bruit/workbench/simulator/members/key_disk.h"
+#include "bruit/simulator/members/key_disk.h"
 
 namespace bruit::core::member_cluster {
 

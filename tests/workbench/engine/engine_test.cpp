@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/check/objects/echo.h"
+#include "bruit/checkers/objects/echo.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/network/client_codec.h"
 #include "workbench/network/body_of.h"

@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "bruit/workbench/history/edn.h"
+#include "bruit/checkers/history/edn.h"
 #include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench::partition_test {

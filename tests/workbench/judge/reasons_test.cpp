@@ -1,15 +1,15 @@
 // What a verdict says for the usual mistakes, word for word.
-#include "bruit/workbench/check/reasons.h"
+#include "bruit/checkers/reasons.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <sstream>
 
-#include "bruit/workbench/check/table.h"
-#include "bruit/workbench/history/history_io.h"
+#include "bruit/checkers/history/history_io.h"
+#include "bruit/checkers/table.h"
 #include "bruit/workbench/workloads/workloads.h"
-#include "workbench/check/history_builder.h"
+#include "checkers/history_builder.h"
 
 namespace bruit::workbench::reasons_test {
 namespace {

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "bruit/checkers/history/edn.h"
+#include "bruit/simulator/simulation.h"
 #include "bruit/workbench/engine/virtual_time.h"
-#include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/judge/results.h"
-#include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/workloads/challenge.h"
 #include "workbench/golden_runs.h"
 

@@ -6,11 +6,11 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "bruit/workbench/history/edn_json.h"
-#include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/results_text.h"
+#include "bruit/checkers/history/edn_json.h"
+#include "bruit/checkers/history/history_io.h"
+#include "bruit/checkers/history/results_text.h"
+#include "checkers/history/edn_show.h"
 #include "workbench/golden_runs.h"
-#include "workbench/history/edn_show.h"
 
 namespace bruit::workbench::results_test {
 namespace {

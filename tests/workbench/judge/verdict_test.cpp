@@ -11,10 +11,10 @@
 #include <tuple>
 #include <vector>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/history/history_io.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/checkers/history/history_io.h"
 #include "bruit/workbench/judge/judge.h"
-#include "workbench/check/history_builder.h"
+#include "checkers/history_builder.h"
 
 namespace bruit::workbench::verdict_test {
 namespace {

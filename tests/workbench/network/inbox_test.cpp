@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "bruit/workbench/basics/random.h"
+#include "bruit/basics/random.h"
 
 namespace bruit::workbench::inbox_test {
 namespace {

@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "bruit/workbench/simulator/simulation.h"
+#include "bruit/simulator/simulation.h"
 
 namespace bruit::workbench::latency_replay_test {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/simulator/simulation.h"
-#include "workbench/simulator/plain_strategy.h"
+#include "bruit/simulator/simulation.h"
+#include "simulator/plain_strategy.h"
 #include "workbench/network/simulated_network.h"
 
 namespace bruit::workbench::message_faults_test {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/basics/event_queue.h"
+#include "bruit/basics/event_queue.h"
 #include "bruit/workbench/faults/fault_state.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/network.h"

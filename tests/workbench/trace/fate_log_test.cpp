@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "bruit/simulator/simulation.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/simulator/simulation.h"
 #include "workbench/network/body_of.h"
 
 namespace bruit::workbench::fate_log_test {

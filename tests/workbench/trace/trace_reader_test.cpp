@@ -12,10 +12,10 @@
 #include <string>
 #include <vector>
 
+#include "bruit/checkers/history/compressed_input.h"
+#include "bruit/checkers/history/compressed_output.h"
+#include "bruit/simulator/simulation.h"
 #include "bruit/workbench/faults/fault_generator.h"
-#include "bruit/workbench/history/compressed_input.h"
-#include "bruit/workbench/history/compressed_output.h"
-#include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
 #include "bruit/workbench/workloads/challenge.h"
 

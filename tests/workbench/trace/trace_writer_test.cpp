@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "bruit/simulator/simulation.h"
 #include "bruit/workbench/faults/fault_generator.h"
-#include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench::trace_writer_test {

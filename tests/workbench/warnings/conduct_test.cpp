@@ -10,8 +10,8 @@
 #include <set>
 #include <sstream>
 
-#include "bruit/workbench/history/history_io.h"
-#include "workbench/check/history_builder.h"
+#include "bruit/checkers/history/history_io.h"
+#include "checkers/history_builder.h"
 #include "workbench/golden_runs.h"
 
 namespace bruit::workbench::conduct_test {

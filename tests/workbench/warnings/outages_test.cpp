@@ -6,7 +6,7 @@
 
 #include <utility>
 
-#include "workbench/check/history_builder.h"
+#include "checkers/history_builder.h"
 
 namespace bruit::workbench::outages_test {
 namespace {

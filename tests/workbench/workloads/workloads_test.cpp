@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/check/table.h"
+#include "bruit/checkers/history/history_io.h"
+#include "bruit/checkers/table.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/trace/load_log.h"
 #include "workbench/network/body_of.h"
 

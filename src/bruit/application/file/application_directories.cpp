@@ -9,9 +9,9 @@
 
 #include "bruit/application/file/application_values.h"
 #include "bruit/application/images/image_mounts.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/sandbox/sandbox.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::application {
 namespace {

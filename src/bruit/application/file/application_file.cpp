@@ -16,11 +16,11 @@
 #include "bruit/application/file/service_reader.h"
 #include "bruit/application/file/toml_values.h"
 #include "bruit/application/images/images.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/input_file.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/core/duration.h"
 #include "bruit/sandbox/subnet.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/input_file.h"
-#include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 
 namespace bruit::application {

@@ -7,8 +7,8 @@
 #include <charconv>
 #include <cstdint>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/workbench/network/packet.h"
 
 namespace bruit::application {

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
+#include "bruit/basics/excerpt.h"
 #include "bruit/core/text/suggestion.h"
-#include "bruit/workbench/basics/excerpt.h"
 
 namespace bruit::application {
 namespace {

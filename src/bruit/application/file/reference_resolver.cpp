@@ -6,7 +6,7 @@
 #include <stdexcept>
 #include <system_error>
 
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/phrases.h"
 
 namespace bruit::application {
 

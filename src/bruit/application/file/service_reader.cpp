@@ -10,8 +10,8 @@
 #include "bruit/application/file/application_values.h"
 #include "bruit/application/file/dependencies.h"
 #include "bruit/application/file/image_keys.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 
 namespace bruit::application {

@@ -12,13 +12,13 @@
 #include "bruit/application/file/application_values.h"
 #include "bruit/application/file/reference_resolver.h"
 #include "bruit/application/init/shell_text.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/plain_text.h"
+#include "bruit/basics/typed_text.h"
+#include "bruit/basics/utf8.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/text/dotted_keys.h"
 #include "bruit/core/text/suggestion.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/plain_text.h"
-#include "bruit/workbench/basics/typed_text.h"
-#include "bruit/workbench/basics/utf8.h"
 
 namespace bruit::application {
 namespace {

@@ -19,10 +19,10 @@
 
 #include "bruit/application/images/image_limits.h"
 #include "bruit/application/init/draft.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/platform/descriptor.h"
 #include "bruit/platform/processes.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/typed_text.h"
 
 extern char** environ;  // NOLINT(readability-redundant-declaration): macOS does not declare it.
 

@@ -18,11 +18,11 @@
 
 #include "bruit/application/images/engine.h"
 #include "bruit/application/images/image_archive.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/say.h"
+#include "bruit/checkers/history/store.h"
 #include "bruit/platform/descriptor.h"
 #include "bruit/platform/files.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/history/store.h"
 
 namespace bruit::application {
 namespace {

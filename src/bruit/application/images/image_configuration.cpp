@@ -5,8 +5,8 @@
 #include <stdexcept>
 #include <variant>
 
+#include "bruit/basics/excerpt.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/basics/excerpt.h"
 
 namespace bruit::application {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "bruit/application/images/image_limits.h"
 #include "bruit/application/images/root_paths.h"
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 
 namespace bruit::application {
 namespace {

@@ -16,10 +16,10 @@
 #include "bruit/application/images/image_mounts.h"
 #include "bruit/application/images/image_users.h"
 #include "bruit/application/init/shell_text.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/signal_names.h"
 #include "bruit/core/fnv.h"
 #include "bruit/sandbox/sandbox.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/signal_names.h"
 
 namespace bruit::application {
 namespace {

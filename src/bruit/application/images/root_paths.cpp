@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <stdexcept>
 
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 
 namespace bruit::application {
 namespace {

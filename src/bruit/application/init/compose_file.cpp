@@ -21,9 +21,9 @@
 #include "bruit/application/init/sources.h"
 #include "bruit/application/init/volume_plan.h"
 #include "bruit/application/init/yaml_tree.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/typed_text.h"
 
 namespace bruit::application {
 namespace {

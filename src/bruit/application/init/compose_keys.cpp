@@ -8,7 +8,7 @@
 #include <set>
 #include <string_view>
 
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 
 namespace bruit::application {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "bruit/application/file/application_values.h"
 #include "bruit/application/init/shell_text.h"
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 
 namespace bruit::application {
 namespace {

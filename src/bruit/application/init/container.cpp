@@ -11,8 +11,8 @@
 
 #include "bruit/application/init/shell_text.h"
 #include "bruit/application/init/yaml_tree.h"
-#include "bruit/workbench/basics/plain_text.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/plain_text.h"
+#include "bruit/basics/typed_text.h"
 
 namespace bruit::application {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "bruit/application/init/shell_text.h"
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 
 namespace bruit::application {
 namespace {

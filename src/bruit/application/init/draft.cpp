@@ -12,8 +12,8 @@
 
 #include "bruit/application/file/application_values.h"
 #include "bruit/application/init/shell_text.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/typed_text.h"
 
 namespace bruit::application {
 namespace {

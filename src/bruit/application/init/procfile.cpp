@@ -13,10 +13,10 @@
 #include "bruit/application/init/project_files.h"
 #include "bruit/application/init/shell_text.h"
 #include "bruit/application/init/sources.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/plain_text.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/plain_text.h"
+#include "bruit/basics/typed_text.h"
 
 namespace bruit::application {
 namespace {

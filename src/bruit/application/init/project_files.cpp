@@ -8,10 +8,10 @@
 #include <stdexcept>
 
 #include "bruit/application/init/yaml_tree.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/plain_text.h"
-#include "bruit/workbench/basics/typed_text.h"
-#include "bruit/workbench/basics/utf8.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/plain_text.h"
+#include "bruit/basics/typed_text.h"
+#include "bruit/basics/utf8.h"
 
 namespace bruit::application {
 namespace {

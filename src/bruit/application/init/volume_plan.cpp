@@ -8,7 +8,7 @@
 
 #include "bruit/application/file/application_directories.h"
 #include "bruit/application/images/image_mounts.h"
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 
 namespace bruit::application {
 

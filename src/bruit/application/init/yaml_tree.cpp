@@ -11,8 +11,8 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/plain_text.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/plain_text.h"
 
 namespace bruit::application {
 namespace {

@@ -3,7 +3,7 @@
 #include <CLI/Error.hpp>
 #include <filesystem>
 
-#include "bruit/workbench/check/model_remark.h"
+#include "bruit/checkers/model_remark.h"
 
 namespace bruit::cli {
 namespace {

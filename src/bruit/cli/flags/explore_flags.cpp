@@ -8,9 +8,9 @@
 #include <set>
 #include <string_view>
 
+#include "bruit/basics/typed_text.h"
 #include "bruit/cli/flags/fault_names.h"
 #include "bruit/flag_parsers/read_number.h"
-#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/simulator/explore.h"
+#include "bruit/simulator/explore.h"
 
 namespace bruit::cli {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "bruit/simulator/invariants/invariants.h"
+#include "bruit/simulator/simulation.h"
 #include "bruit/workbench/options/test_options.h"
-#include "bruit/workbench/simulator/invariants/invariants.h"
-#include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::cli {
 

@@ -10,15 +10,15 @@
 #include <stdexcept>
 #include <utility>
 
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/text/suggestion.h"
 #include "bruit/flag_parsers/read_number.h"
+#include "bruit/search/planning/planning.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
-#include "bruit/workbench/hunt/planning/planning.h"
 
 namespace bruit::cli {
 namespace {

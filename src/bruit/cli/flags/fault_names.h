@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/search/planning/search_request.h"
 #include "bruit/workbench/faults/fault_kinds.h"
-#include "bruit/workbench/hunt/planning/search_request.h"
 
 namespace bruit::cli {
 

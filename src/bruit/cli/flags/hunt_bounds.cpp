@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
+#include "bruit/basics/phrases.h"
 #include "bruit/core/duration.h"
 #include "bruit/flag_parsers/duration_option.h"
 #include "bruit/flag_parsers/number_check.h"
-#include "bruit/workbench/basics/phrases.h"
 
 namespace bruit::cli {
 namespace {

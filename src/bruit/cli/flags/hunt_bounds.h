@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/workbench/hunt/hunt.h"
+#include "bruit/search/hunt.h"
 
 namespace bruit::cli {
 

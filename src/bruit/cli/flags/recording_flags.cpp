@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "bruit/workbench/report/report.h"
+#include "bruit/report/report.h"
 
 namespace bruit::cli {
 namespace {

@@ -15,7 +15,7 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/workbench/basics/shard.h"
+#include "bruit/basics/shard.h"
 
 namespace bruit::cli {
 

@@ -5,13 +5,13 @@
 #include <CLI/Error.hpp>
 #include <utility>
 
+#include "bruit/basics/figures.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/strategies/rounds/planner.h"
 #include "bruit/flag_parsers/duration_option.h"
 #include "bruit/flag_parsers/idle_flag.h"
 #include "bruit/node_program/strategy_flags.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/figures.h"
 
 namespace bruit::cli {
 namespace {

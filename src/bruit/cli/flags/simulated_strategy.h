@@ -7,7 +7,7 @@
 
 #include "bruit/core/strategy_options.h"
 #include "bruit/flag_parsers/idle_flag.h"
-#include "bruit/workbench/simulator/simulation.h"
+#include "bruit/simulator/simulation.h"
 
 namespace bruit::cli {
 

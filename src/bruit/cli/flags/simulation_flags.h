@@ -10,8 +10,8 @@
 #include "bruit/cli/flags/fault_flags.h"
 #include "bruit/cli/flags/simulated_strategy.h"
 #include "bruit/cli/flags/test_flags.h"
-#include "bruit/workbench/simulator/simulation.h"
-#include "bruit/workbench/simulator/simulation_batch.h"
+#include "bruit/simulator/simulation.h"
+#include "bruit/simulator/simulation_batch.h"
 
 namespace bruit::cli {
 

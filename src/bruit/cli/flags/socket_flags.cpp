@@ -5,9 +5,9 @@
 #include <CLI/Error.hpp>
 #include <stdexcept>
 
+#include "bruit/basics/typed_text.h"
 #include "bruit/sandbox/subnet.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/has_fault.h"
 
 namespace bruit::cli {

@@ -12,13 +12,13 @@
 #include <stdexcept>
 #include <string_view>
 
+#include "bruit/basics/typed_text.h"
 #include "bruit/cli/flags/simulation_flags.h"
 #include "bruit/cli/flags/value_list.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/flag_parsers/every_option.h"
 #include "bruit/flag_parsers/idle_flag.h"
 #include "bruit/node_program/strategy_flags.h"
-#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {
 namespace {

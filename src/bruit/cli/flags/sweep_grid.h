@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "bruit/flag_parsers/idle_flag.h"
-#include "bruit/workbench/simulator/simulation.h"
+#include "bruit/simulator/simulation.h"
 
 namespace bruit::cli {
 

@@ -12,15 +12,15 @@
 #include <set>
 #include <stdexcept>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/input_file.h"
+#include "bruit/checkers/txn/consistency_model.h"
 #include "bruit/cli/flags/complete_flags.h"
 #include "bruit/cli/flags/fault_names.h"
 #include "bruit/flag_parsers/duration_option.h"
 #include "bruit/flag_parsers/number_check.h"
 #include "bruit/flag_parsers/read_number.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/input_file.h"
-#include "bruit/workbench/check/txn/consistency_model.h"
 #include "bruit/workbench/options/node_list.h"
 
 namespace bruit::cli {

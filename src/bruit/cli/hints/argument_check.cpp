@@ -10,10 +10,10 @@
 #include <string_view>
 #include <utility>
 
+#include "bruit/basics/excerpt.h"
 #include "bruit/cli/hints/stray_argument.h"
 #include "bruit/core/text/suggestion.h"
 #include "bruit/terminal/hints.h"
-#include "bruit/workbench/basics/excerpt.h"
 
 namespace bruit::cli {
 namespace {

@@ -10,10 +10,10 @@
 #include <system_error>
 
 #include "bruit/application/file/application_file.h"
+#include "bruit/basics/shell_word.h"
 #include "bruit/cli/hunt/finding_file.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/terminal/hints.h"
-#include "bruit/workbench/basics/shell_word.h"
 #include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {

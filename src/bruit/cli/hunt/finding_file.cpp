@@ -6,12 +6,12 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/input_file.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/checkers/history/edn_fields.h"
 #include "bruit/cli/hunt/kept_run.h"
 #include "bruit/cli/output/build_name.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/input_file.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/history/edn_fields.h"
 
 namespace bruit::cli {
 

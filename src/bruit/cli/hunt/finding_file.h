@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "bruit/workbench/findings/saved_finding.h"
+#include "bruit/search/findings/saved_finding.h"
 #include "bruit/workbench/nodes/processes/child_process.h"
 #include "bruit/workbench/runs/test_run.h"
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "bruit/cli/hunt/kept_run.h"
+#include "bruit/search/classify.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/hunt/classify.h"
 
 namespace bruit::cli {
 

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "bruit/cli/output/search/hunt_report.h"
+#include "bruit/search/findings/saved_finding.h"
+#include "bruit/search/hunt.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/findings/saved_finding.h"
-#include "bruit/workbench/hunt/hunt.h"
 
 namespace bruit::cli {
 

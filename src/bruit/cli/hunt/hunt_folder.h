@@ -6,7 +6,7 @@
 #include <system_error>
 #include <vector>
 
-#include "bruit/workbench/history/store.h"
+#include "bruit/checkers/history/store.h"
 
 namespace bruit::cli {
 

@@ -15,6 +15,11 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/input_file.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/say.h"
+#include "bruit/checkers/history/store.h"
 #include "bruit/cli/hunt/kept_run.h"
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/exit_codes.h"
@@ -23,13 +28,8 @@
 #include "bruit/cli/output/search/hunt_report.h"
 #include "bruit/cli/output/search/summary_report.h"
 #include "bruit/cli/output/verdict_text.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/input_file.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/findings/merged_search.h"
-#include "bruit/workbench/findings/summary_json.h"
-#include "bruit/workbench/history/store.h"
+#include "bruit/search/findings/merged_search.h"
+#include "bruit/search/findings/summary_json.h"
 
 namespace bruit::cli {
 namespace {

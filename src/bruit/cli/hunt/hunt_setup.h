@@ -17,9 +17,9 @@
 #include "bruit/cli/flags/simulated_strategy.h"
 #include "bruit/cli/hunt/ignore_flag.h"
 #include "bruit/cli/output/search/hunt_report.h"
-#include "bruit/workbench/findings/saved_finding.h"
-#include "bruit/workbench/hunt/hunt.h"
-#include "bruit/workbench/hunt/planning/search_request.h"
+#include "bruit/search/findings/saved_finding.h"
+#include "bruit/search/hunt.h"
+#include "bruit/search/planning/search_request.h"
 
 namespace bruit::cli {
 

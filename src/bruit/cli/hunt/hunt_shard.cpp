@@ -10,12 +10,12 @@
 #include <string_view>
 #include <utility>
 
+#include "bruit/basics/say.h"
+#include "bruit/checkers/history/store.h"
 #include "bruit/cli/flags/shard_flag.h"
 #include "bruit/cli/output/build_name.h"
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/output_file.h"
-#include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/history/store.h"
 
 namespace bruit::cli {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "bruit/cli/hunt/hunt_setup.h"
-#include "bruit/workbench/findings/hunt_part.h"
+#include "bruit/search/findings/hunt_part.h"
 
 namespace bruit::cli {
 

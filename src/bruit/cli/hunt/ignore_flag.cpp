@@ -11,9 +11,9 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "bruit/basics/typed_text.h"
 #include "bruit/cli/hunt/finding_file.h"
 #include "bruit/core/text/suggestion.h"
-#include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/judge/judge.h"
 
 namespace bruit::cli {

@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/checkers/history/store.h"
 #include "bruit/cli/output/command_line.h"
-#include "bruit/workbench/history/store.h"
-#include "bruit/workbench/report/outline.h"
-#include "bruit/workbench/report/report.h"
-#include "bruit/workbench/report/story.h"
+#include "bruit/report/outline.h"
+#include "bruit/report/report.h"
+#include "bruit/report/story.h"
 
 namespace bruit::cli {
 namespace {

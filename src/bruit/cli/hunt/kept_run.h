@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/workbench/findings/saved_finding.h"
-#include "bruit/workbench/hunt/test_jobs.h"
-#include "bruit/workbench/report/run_record.h"
+#include "bruit/report/run_record.h"
+#include "bruit/search/findings/saved_finding.h"
+#include "bruit/search/test_jobs.h"
 
 namespace bruit::cli {
 

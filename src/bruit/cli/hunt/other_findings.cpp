@@ -4,10 +4,10 @@
 
 #include <boost/json/object.hpp>
 
+#include "bruit/basics/phrases.h"
+#include "bruit/checkers/history/store.h"
 #include "bruit/cli/hunt/kept_run.h"
 #include "bruit/cli/output/search/round_report.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/history/store.h"
 
 namespace bruit::cli {
 

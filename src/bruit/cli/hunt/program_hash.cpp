@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/basics/file_hashes.h"
 #include "bruit/core/fnv.h"
-#include "bruit/workbench/basics/file_hashes.h"
 
 namespace bruit::cli {
 namespace {

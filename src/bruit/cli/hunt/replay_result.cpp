@@ -12,12 +12,12 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/basics/phrases.h"
 #include "bruit/cli/hunt/finding_file.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/search/summary_report.h"
 #include "bruit/cli/output/verdict_text.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/findings/summary_json.h"
+#include "bruit/search/findings/summary_json.h"
 
 namespace bruit::cli {
 namespace {

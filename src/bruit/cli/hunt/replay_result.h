@@ -9,7 +9,7 @@
 #include "bruit/cli/hunt/finding_layout.h"
 #include "bruit/cli/hunt/kept_run.h"
 #include "bruit/cli/output/junit.h"
-#include "bruit/workbench/findings/replay.h"
+#include "bruit/search/findings/replay.h"
 
 namespace bruit::cli {
 

@@ -5,7 +5,7 @@
 #include <boost/json/value.hpp>
 #include <optional>
 
-#include "bruit/workbench/simulator/aggregate.h"
+#include "bruit/simulator/aggregate.h"
 
 namespace bruit::cli {
 

@@ -5,7 +5,7 @@
 
 #include <string_view>
 
-#include "bruit/workbench/basics/shell_word.h"
+#include "bruit/basics/shell_word.h"
 
 namespace bruit::cli {
 

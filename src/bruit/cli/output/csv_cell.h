@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "bruit/basics/figures.h"
 #include "bruit/core/time.h"
-#include "bruit/workbench/basics/figures.h"
 
 namespace bruit::cli {
 

@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "bruit/cli/output/status_line.h"
-#include "bruit/workbench/simulator/explore.h"
+#include "bruit/simulator/explore.h"
 
 namespace bruit::cli {
 

@@ -7,12 +7,12 @@
 #include <numeric>
 #include <utility>
 
+#include "bruit/basics/figures.h"
+#include "bruit/basics/phrases.h"
 #include "bruit/cli/output/simulation_report.h"
 #include "bruit/core/coverage_marks.h"
 #include "bruit/core/duration.h"
 #include "bruit/terminal/table.h"
-#include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/faults/scenario_text.h"
 
 namespace bruit::cli {

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/simulator/explore.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/simulator/explore.h"
 
 namespace bruit::cli {
 

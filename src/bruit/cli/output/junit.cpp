@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/basics/utf8.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/run_report.h"
-#include "bruit/workbench/basics/utf8.h"
 
 namespace bruit::cli {
 namespace {

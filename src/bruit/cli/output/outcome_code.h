@@ -2,7 +2,7 @@
 #pragma once
 
 #include "bruit/cli/output/exit_codes.h"
-#include "bruit/workbench/simulator/simulation.h"
+#include "bruit/simulator/simulation.h"
 
 namespace bruit::cli {
 

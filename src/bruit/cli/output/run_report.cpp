@@ -4,11 +4,11 @@
 
 #include <string_view>
 
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/say.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/verdict_text.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/report/report.h"
+#include "bruit/report/report.h"
 
 namespace bruit::cli {
 namespace {

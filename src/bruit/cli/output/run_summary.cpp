@@ -7,10 +7,10 @@
 #include <span>
 #include <string_view>
 
+#include "bruit/checkers/history/edn_fields.h"
 #include "bruit/cli/output/run_report.h"
 #include "bruit/cli/output/verdict_text.h"
 #include "bruit/core/duration.h"
-#include "bruit/workbench/history/edn_fields.h"
 
 namespace bruit::cli {
 namespace {

@@ -10,19 +10,19 @@
 #include <optional>
 #include <utility>
 
+#include "bruit/basics/figures.h"
 #include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/output/aggregate_json.h"
 #include "bruit/cli/output/build_name.h"
 #include "bruit/cli/output/csv_cell.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/make_strategy.h"
+#include "bruit/simulator/members/cluster_options.h"
+#include "bruit/simulator/time_needed.h"
 #include "bruit/terminal/table.h"
-#include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
-#include "bruit/workbench/simulator/members/cluster_options.h"
-#include "bruit/workbench/simulator/time_needed.h"
 
 namespace bruit::cli {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "bruit/simulator/simulation_batch.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/simulator/simulation_batch.h"
 
 namespace bruit::cli {
 

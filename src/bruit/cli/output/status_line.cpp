@@ -4,8 +4,8 @@
 
 #include <cstdio>
 
+#include "bruit/basics/say.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/say.h"
 
 namespace bruit::cli {
 namespace {

@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/basics/figures.h"
 #include "bruit/cli/flags/value_list.h"
 #include "bruit/cli/output/gnuplot.h"
-#include "bruit/workbench/basics/figures.h"
 
 namespace bruit::cli {
 namespace {

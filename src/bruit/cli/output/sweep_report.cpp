@@ -11,12 +11,12 @@
 #include <cmath>
 #include <stdexcept>
 
+#include "bruit/basics/phrases.h"
 #include "bruit/cli/flags/value_list.h"
 #include "bruit/cli/output/aggregate_json.h"
 #include "bruit/cli/output/csv_cell.h"
 #include "bruit/cli/output/verdict_text.h"
 #include "bruit/terminal/table.h"
-#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/trace/trace_hash.h"
 
 namespace bruit::cli {

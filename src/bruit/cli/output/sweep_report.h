@@ -11,10 +11,10 @@
 
 #include "bruit/cli/flags/sweep_grid.h"
 #include "bruit/cli/output/build_name.h"
+#include "bruit/simulator/sweep/line_fit.h"
+#include "bruit/simulator/sweep/lower_bound.h"
+#include "bruit/simulator/sweep/sweep.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/simulator/sweep/line_fit.h"
-#include "bruit/workbench/simulator/sweep/lower_bound.h"
-#include "bruit/workbench/simulator/sweep/sweep.h"
 
 namespace bruit::cli {
 

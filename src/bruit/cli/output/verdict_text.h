@@ -4,9 +4,9 @@
 #include <cstdio>
 #include <string_view>
 
+#include "bruit/basics/say.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/record/verdict.h"
 
 namespace bruit::cli {

@@ -8,10 +8,10 @@
 #include <system_error>
 #include <utility>
 
-#include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/run_settings.h"
+#include "bruit/checkers/history/history_io.h"
+#include "bruit/checkers/history/run_settings.h"
+#include "bruit/report/read_run.h"
 #include "bruit/workbench/record/verdict.h"
-#include "bruit/workbench/report/read_run.h"
 #include "bruit/workbench/trace/trace_detection.h"
 
 namespace bruit::cli {

@@ -4,8 +4,8 @@
 #include <filesystem>
 
 #include "bruit/cli/stored/run_folder.h"
-#include "bruit/workbench/report/diagnosis.h"
-#include "bruit/workbench/report/run_record.h"
+#include "bruit/report/diagnosis.h"
+#include "bruit/report/run_record.h"
 
 namespace bruit::cli {
 

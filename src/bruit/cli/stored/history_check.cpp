@@ -10,13 +10,13 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/checkers/history/history_io.h"
+#include "bruit/checkers/stored_run.h"
+#include "bruit/checkers/table.h"
 #include "bruit/cli/flags/complete_flags.h"
 #include "bruit/cli/flags/test_flags.h"
 #include "bruit/cli/hunt/finding_file.h"
 #include "bruit/cli/hunt/kept_run.h"
-#include "bruit/workbench/check/stored_run.h"
-#include "bruit/workbench/check/table.h"
-#include "bruit/workbench/history/history_io.h"
 
 namespace bruit::cli {
 namespace {

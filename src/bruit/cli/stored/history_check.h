@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "bruit/workbench/check/recorded_history.h"
+#include "bruit/checkers/recorded_history.h"
 
 namespace bruit::cli {
 

@@ -3,7 +3,7 @@
 #include <system_error>
 
 #include "bruit/cli/hunt/kept_run.h"
-#include "bruit/workbench/report/run_record.h"
+#include "bruit/report/run_record.h"
 
 namespace bruit::cli {
 

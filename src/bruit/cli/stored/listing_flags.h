@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/report/run_record.h"
-#include "bruit/workbench/report/story.h"
+#include "bruit/report/run_record.h"
+#include "bruit/report/story.h"
 
 namespace bruit::cli {
 

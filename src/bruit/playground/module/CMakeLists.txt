@@ -11,25 +11,25 @@ set(CMAKE_CXX_FLAGS_RELEASE -DNDEBUG)  # clang gives what is linked with -O to w
 get_filename_component(source ../.. ABSOLUTE)
 file(GLOB_RECURSE core CONFIGURE_DEPENDS "${source}/core/*.cpp")
 file(GLOB rooms CONFIGURE_DEPENDS
-  "${source}/workbench/basics/*.cpp" "${source}/workbench/options/*.cpp" "${source}/workbench/history/*.cpp"
+  "${source}/basics/*.cpp" "${source}/workbench/options/*.cpp" "${source}/checkers/history/*.cpp"
   "${source}/workbench/network/*.cpp" "${source}/workbench/faults/*.cpp" "${source}/workbench/nodes/*.cpp"
   "${source}/workbench/engine/*.cpp" "${source}/workbench/warnings/*.cpp" "${source}/workbench/trace/*.cpp"
   "${source}/workbench/record/*.cpp" "${source}/workbench/judge/*.cpp")
-file(GLOB_RECURSE invariants CONFIGURE_DEPENDS "${source}/workbench/simulator/invariants/*.cpp")
+file(GLOB_RECURSE invariants CONFIGURE_DEPENDS "${source}/simulator/invariants/*.cpp")
 list(FILTER rooms EXCLUDE REGEX
   "/(library_host|file_hashes|lines|parallel|store|run_settings|compressed_input|txn_.*|trace_detection|trace_reader|trace_writer|body_writer|packet_printer|timed_log|headline|stale_cause|record_file|sandbox_request|input_file|suggestion)\\.cpp$")
 add_executable(bruit ${core} ${rooms} ${invariants}
-  module.cpp members.cpp workloads.cpp boost_json.cpp "${source}/workbench/simulator/members/cluster_options.cpp"
+  module.cpp members.cpp workloads.cpp boost_json.cpp "${source}/simulator/members/cluster_options.cpp"
   "${source}/maelstrom/numbers/decimal.cpp" "${source}/maelstrom/errors.cpp" "${source}/maelstrom/json.cpp"
   "${source}/maelstrom/numbers/long_exponents.cpp" "${source}/maelstrom/message.cpp" "${source}/maelstrom/services.cpp"
   "${source}/serve/frontier.cpp" "${source}/serve/live_request.cpp" "${source}/serve/live_run.cpp"
   "${source}/serve/own_faults.cpp"
-  "${source}/workbench/simulator/simulation.cpp" "${source}/workbench/simulator/time_needed.cpp"
-  "${source}/workbench/simulator/in_process_host.cpp" "${source}/workbench/simulator/sweep/lower_bound.cpp"
-  "${source}/workbench/check/reasons.cpp" "${source}/workbench/check/availability.cpp"
-  "${source}/workbench/check/validity.cpp" "${source}/workbench/check/stats.cpp" "${source}/workbench/check/set/set_full.cpp"
-  "${source}/workbench/check/set/set_reasons.cpp" "${source}/workbench/check/set/mistaken_kind.cpp"
-  "${source}/workbench/check/objects/echo.cpp" "${source}/workbench/check/objects/unique_ids.cpp"
+  "${source}/simulator/simulation.cpp" "${source}/simulator/time_needed.cpp"
+  "${source}/simulator/in_process_host.cpp" "${source}/simulator/sweep/lower_bound.cpp"
+  "${source}/checkers/reasons.cpp" "${source}/checkers/availability.cpp"
+  "${source}/checkers/validity.cpp" "${source}/checkers/stats.cpp" "${source}/checkers/set/set_full.cpp"
+  "${source}/checkers/set/set_reasons.cpp" "${source}/checkers/set/mistaken_kind.cpp"
+  "${source}/checkers/objects/echo.cpp" "${source}/checkers/objects/unique_ids.cpp"
   "${source}/workbench/warnings/programs/client_calls.cpp"
   "${source}/workbench/workloads/challenge.cpp"
   "${source}/workbench/workloads/broadcast.cpp" "${source}/workbench/workloads/workload_rules.cpp")
@@ -37,7 +37,7 @@ set_target_properties(bruit PROPERTIES SUFFIX .wasm UNITY_BUILD ON)
 include("${source}/../../cmake/BruitUnite.cmake")
 bruit_unite(bruit)
 bruit_unite(bruit core "${source}/core")
-bruit_unite(bruit invariants "${source}/workbench/simulator/invariants")
+bruit_unite(bruit invariants "${source}/simulator/invariants")
 set_source_files_properties(boost_json.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_include_directories(bruit PRIVATE "${source}/..")
 target_compile_definitions(bruit PRIVATE FMT_HEADER_ONLY BOOST_JSON_STATIC_LINK BOOST_JSON_NO_LIB

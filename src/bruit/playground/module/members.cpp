@@ -1,7 +1,7 @@
 // The live page has a fixed list of nodes, and refuses requests that need an open cluster. This
 // replaces workbench/simulator/host_members.cpp, which would link the roster and the keys.
 #include "bruit/core/check.h"
-#include "bruit/workbench/simulator/host_members.h"
+#include "bruit/simulator/host_members.h"
 
 namespace bruit::workbench {
 

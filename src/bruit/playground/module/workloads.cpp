@@ -2,14 +2,14 @@
 // workbench/workloads/workloads.cpp and workbench/check/table.cpp, which would bring all other
 // workloads and their checkers along.
 #include "bruit/workbench/workloads/workloads.h"
-#include "bruit/workbench/check/kafka/past_exceptions.h"
+#include "bruit/checkers/kafka/past_exceptions.h"
 
+#include "bruit/checkers/counter/counter_bounds.h"
+#include "bruit/checkers/model_remark.h"
+#include "bruit/checkers/register/empty_read.h"
+#include "bruit/checkers/set/set_reasons.h"
+#include "bruit/checkers/table.h"
 #include "bruit/core/check.h"
-#include "bruit/workbench/check/counter/counter_bounds.h"
-#include "bruit/workbench/check/model_remark.h"
-#include "bruit/workbench/check/register/empty_read.h"
-#include "bruit/workbench/check/set/set_reasons.h"
-#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/workloads/broadcast.h"
 
 namespace bruit::workbench {

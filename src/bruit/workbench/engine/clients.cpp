@@ -6,8 +6,8 @@
 #include <numeric>
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/history/client_error.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/checkers/history/client_error.h"
 #include "bruit/workbench/network/client_codec.h"
 
 namespace bruit::workbench {

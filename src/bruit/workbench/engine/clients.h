@@ -18,13 +18,13 @@
 #include <optional>
 #include <vector>
 
+#include "bruit/basics/event_queue.h"
+#include "bruit/basics/random.h"
+#include "bruit/checkers/history/cluster.h"
+#include "bruit/checkers/history/history.h"
 #include "bruit/core/fifo.h"
-#include "bruit/workbench/basics/event_queue.h"
-#include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/engine/propagation.h"
 #include "bruit/workbench/faults/scenario.h"
-#include "bruit/workbench/history/cluster.h"
-#include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/network.h"
 #include "bruit/workbench/network/packet.h"
 #include "bruit/workbench/options/test_options.h"

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/match.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/match.h"
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/options/application.h"
 #include "bruit/workbench/workloads/workloads.h"

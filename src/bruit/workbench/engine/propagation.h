@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "bruit/workbench/history/history.h"
+#include "bruit/checkers/history/history.h"
 #include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {

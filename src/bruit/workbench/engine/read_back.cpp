@@ -5,9 +5,9 @@
 #include <span>
 #include <variant>
 
-#include "bruit/workbench/history/client_error.h"
-#include "bruit/workbench/history/cluster.h"
-#include "bruit/workbench/history/edn_fields.h"
+#include "bruit/checkers/history/client_error.h"
+#include "bruit/checkers/history/cluster.h"
+#include "bruit/checkers/history/edn_fields.h"
 #include "bruit/workbench/warnings/programs/client_calls.h"
 
 namespace bruit::workbench {

@@ -12,9 +12,9 @@
 #include <optional>
 #include <vector>
 
+#include "bruit/checkers/history/history.h"
 #include "bruit/workbench/engine/clients.h"
 #include "bruit/workbench/faults/scenario.h"
-#include "bruit/workbench/history/history.h"
 #include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {

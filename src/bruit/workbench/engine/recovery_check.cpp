@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "bruit/checkers/history/cluster.h"
 #include "bruit/workbench/faults/invocation.h"
-#include "bruit/workbench/history/cluster.h"
 
 namespace bruit::workbench {
 namespace {

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "bruit/basics/excerpt.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/network/client_codec.h"
 #include "bruit/workbench/options/application.h"
 

@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/basics/event_queue.h"
+#include "bruit/basics/event_queue.h"
+#include "bruit/checkers/history/cluster.h"
 #include "bruit/workbench/engine/clients.h"
-#include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/network/network.h"
 #include "bruit/workbench/nodes/host.h"
 #include "bruit/workbench/options/test_options.h"

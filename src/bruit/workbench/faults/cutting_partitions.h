@@ -4,7 +4,7 @@
 // empty, for example. A node could then pass a test of partitions without having met one.
 #pragma once
 
-#include "bruit/workbench/basics/random.h"
+#include "bruit/basics/random.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/options/test_options.h"
 

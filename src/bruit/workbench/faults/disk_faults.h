@@ -6,7 +6,7 @@
 #include <array>
 #include <cstdint>
 
-#include "bruit/workbench/basics/random.h"
+#include "bruit/basics/random.h"
 #include "bruit/workbench/faults/scenario.h"
 
 namespace bruit::workbench {

@@ -6,8 +6,8 @@
 #include <span>
 #include <utility>
 
-#include "bruit/workbench/basics/random.h"
-#include "bruit/workbench/basics/sort_by.h"
+#include "bruit/basics/random.h"
+#include "bruit/basics/sort_by.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/network/latency_matrix.h"

@@ -4,8 +4,8 @@
 #include <array>
 #include <cstddef>
 
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
 

@@ -12,7 +12,7 @@
 #include <variant>
 #include <vector>
 
-#include "bruit/workbench/basics/random.h"
+#include "bruit/basics/random.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/options/test_options.h"
 

@@ -4,7 +4,7 @@
 #include <utility>
 #include <variant>
 
-#include "bruit/workbench/basics/match.h"
+#include "bruit/basics/match.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/has_fault.h"
 

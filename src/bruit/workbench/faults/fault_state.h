@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "bruit/workbench/basics/disk_state.h"
+#include "bruit/basics/disk_state.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/network/conditions.h"
 #include "bruit/workbench/options/test_options.h"

@@ -8,9 +8,9 @@
 #include <limits>
 #include <stdexcept>
 
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/history/edn_items.h"
-#include "bruit/workbench/history/history_io.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/checkers/history/edn_items.h"
+#include "bruit/checkers/history/history_io.h"
 
 namespace bruit::workbench {
 namespace {

@@ -20,7 +20,7 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/history/history.h"
+#include "bruit/checkers/history/history.h"
 #include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {

@@ -11,11 +11,11 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/basics/event_queue.h"
-#include "bruit/workbench/basics/random.h"
+#include "bruit/basics/event_queue.h"
+#include "bruit/basics/random.h"
+#include "bruit/checkers/history/history.h"
 #include "bruit/workbench/faults/fault_state.h"
 #include "bruit/workbench/faults/scenario.h"
-#include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/network.h"
 #include "bruit/workbench/options/test_options.h"
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/basics/random.h"
-#include "bruit/workbench/history/edn.h"
+#include "bruit/basics/random.h"
+#include "bruit/checkers/history/edn.h"
 #include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {

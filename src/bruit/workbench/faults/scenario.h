@@ -16,8 +16,8 @@
 #include <variant>
 #include <vector>
 
-#include "bruit/workbench/basics/disk_state.h"
-#include "bruit/workbench/basics/program_fault.h"
+#include "bruit/basics/disk_state.h"
+#include "bruit/basics/program_fault.h"
 #include "bruit/workbench/faults/invocation.h"
 #include "bruit/workbench/faults/partition.h"
 #include "bruit/workbench/network/links.h"

@@ -10,9 +10,9 @@
 #include <utility>
 #include <set>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/plain_text.h"
 #include "bruit/core/duration.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/plain_text.h"
 #include "bruit/workbench/faults/fault_lines.h"
 #include "bruit/workbench/faults/schedule_words.h"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/phrases.h"
 
 namespace bruit::workbench {
 

@@ -8,11 +8,11 @@
 #include <chrono>
 #include <utility>
 
+#include "bruit/basics/figures.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/checkers/history/speakers.h"
 #include "bruit/core/duration.h"
-#include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/faults/scenario.h"
-#include "bruit/workbench/history/speakers.h"
 #include "bruit/workbench/judge/application_findings.h"
 #include "bruit/workbench/judge/segment_rules.h"
 #include "bruit/workbench/judge/service_rules.h"

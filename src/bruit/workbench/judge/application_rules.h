@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/history/edn.h"
+#include "bruit/checkers/history/edn.h"
 #include "bruit/workbench/judge/fault_story.h"
 #include "bruit/workbench/judge/judge.h"
 #include "bruit/workbench/record/application_records.h"

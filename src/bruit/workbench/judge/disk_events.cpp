@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/phrases.h"
 
 namespace bruit::workbench {
 namespace {

@@ -10,10 +10,10 @@
 #include <utility>
 #include <variant>
 
+#include "bruit/basics/match.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/signal_names.h"
 #include "bruit/core/duration.h"
-#include "bruit/workbench/basics/match.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/signal_names.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"

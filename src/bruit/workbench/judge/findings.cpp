@@ -1,7 +1,7 @@
 #include "bruit/workbench/judge/findings.h"
 
-#include "bruit/workbench/check/counter/counter_bounds.h"
-#include "bruit/workbench/history/cluster.h"
+#include "bruit/checkers/counter/counter_bounds.h"
+#include "bruit/checkers/history/cluster.h"
 
 namespace bruit::workbench {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/check/validity.h"
+#include "bruit/checkers/validity.h"
 #include "bruit/workbench/judge/results.h"
 #include "bruit/workbench/workloads/challenge.h"
 

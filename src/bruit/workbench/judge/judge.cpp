@@ -6,19 +6,19 @@
 #include <array>
 #include <utility>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/sort_by.h"
+#include "bruit/checkers/history/client_error.h"
+#include "bruit/checkers/history/cluster.h"
+#include "bruit/checkers/kafka/kafka.h"
+#include "bruit/checkers/kafka/past_exceptions.h"
+#include "bruit/checkers/model_remark.h"
+#include "bruit/checkers/reasons.h"
+#include "bruit/checkers/register/empty_read.h"
+#include "bruit/checkers/table.h"
+#include "bruit/checkers/txn/anomaly.h"
 #include "bruit/core/duration.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/sort_by.h"
-#include "bruit/workbench/check/kafka/kafka.h"
-#include "bruit/workbench/check/kafka/past_exceptions.h"
-#include "bruit/workbench/check/model_remark.h"
-#include "bruit/workbench/check/reasons.h"
-#include "bruit/workbench/check/register/empty_read.h"
-#include "bruit/workbench/check/table.h"
-#include "bruit/workbench/check/txn/anomaly.h"
-#include "bruit/workbench/history/client_error.h"
-#include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/judge/application_rules.h"
 
 namespace bruit::workbench {

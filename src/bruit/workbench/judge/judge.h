@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "bruit/checkers/history/speakers.h"
 #include "bruit/workbench/engine/engine.h"
-#include "bruit/workbench/history/speakers.h"
 #include "bruit/workbench/judge/results.h"
 #include "bruit/workbench/record/verdict.h"
 #include "bruit/workbench/trace/violation.h"

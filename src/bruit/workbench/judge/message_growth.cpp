@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <span>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/figures.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/figures.h"
 #include "bruit/workbench/trace/fate_log.h"
 
 namespace bruit::workbench {

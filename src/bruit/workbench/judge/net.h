@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "bruit/workbench/history/edn.h"
-#include "bruit/workbench/history/history.h"
+#include "bruit/checkers/history/edn.h"
+#include "bruit/checkers/history/history.h"
 #include "bruit/workbench/network/net_stats.h"
 
 namespace bruit::workbench {

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "bruit/workbench/check/table.h"
+#include "bruit/checkers/table.h"
 
 namespace bruit::workbench {
 

@@ -7,12 +7,12 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/check/availability.h"
-#include "bruit/workbench/check/check_result.h"
-#include "bruit/workbench/check/stats.h"
-#include "bruit/workbench/check/validity.h"
-#include "bruit/workbench/history/edn.h"
-#include "bruit/workbench/history/history.h"
+#include "bruit/checkers/availability.h"
+#include "bruit/checkers/check_result.h"
+#include "bruit/checkers/history/edn.h"
+#include "bruit/checkers/history/history.h"
+#include "bruit/checkers/stats.h"
+#include "bruit/checkers/validity.h"
 #include "bruit/workbench/judge/net.h"
 #include "bruit/workbench/network/net_stats.h"
 #include "bruit/workbench/options/test_options.h"

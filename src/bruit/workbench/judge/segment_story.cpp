@@ -8,8 +8,8 @@
 #include <tuple>
 #include <vector>
 
+#include "bruit/basics/phrases.h"
 #include "bruit/core/duration.h"
-#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/options/application.h"
 
 namespace bruit::workbench {

@@ -6,9 +6,9 @@
 #include <chrono>
 #include <utility>
 
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/sort_by.h"
 #include "bruit/core/duration.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/sort_by.h"
 
 namespace bruit::workbench {
 namespace {

@@ -9,10 +9,10 @@
 #include <set>
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/check/counter/counter.h"
-#include "bruit/workbench/check/set/set_full.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/checkers/counter/counter.h"
+#include "bruit/checkers/set/set_full.h"
 #include "bruit/workbench/warnings/programs/client_calls.h"
 
 namespace bruit::workbench {

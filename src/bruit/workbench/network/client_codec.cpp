@@ -7,11 +7,11 @@
 #include <boost/json/value.hpp>
 #include <initializer_list>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/checkers/history/edn_json.h"
 #include "bruit/core/check.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/maelstrom/message.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/history/edn_json.h"
 
 namespace bruit::workbench {
 namespace {

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <variant>
 
+#include "bruit/checkers/history/history.h"
 #include "bruit/maelstrom/errors.h"
-#include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/packet.h"
 #include "bruit/workbench/options/test_options.h"
 

@@ -7,11 +7,11 @@
 #include <system_error>
 #include <utility>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/plain_text.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/read_double.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/plain_text.h"
-#include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/network/latency_table.h"
 
 namespace bruit::workbench {

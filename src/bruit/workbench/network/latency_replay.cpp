@@ -9,10 +9,10 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/plain_text.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/core/read_double.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/plain_text.h"
-#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::workbench {
 namespace {

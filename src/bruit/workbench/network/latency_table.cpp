@@ -8,8 +8,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "bruit/workbench/basics/plain_text.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/plain_text.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/workbench/network/latency_matrix.h"
 
 namespace bruit::workbench {

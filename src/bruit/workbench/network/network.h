@@ -38,9 +38,9 @@
 #include <variant>
 #include <vector>
 
-#include "bruit/workbench/basics/event_queue.h"
-#include "bruit/workbench/basics/prefetch.h"
-#include "bruit/workbench/basics/random.h"
+#include "bruit/basics/event_queue.h"
+#include "bruit/basics/prefetch.h"
+#include "bruit/basics/random.h"
 #include "bruit/workbench/network/conditions.h"
 #include "bruit/workbench/network/inbox.h"
 #include "bruit/workbench/network/links.h"

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <variant>
 
+#include "bruit/checkers/history/history.h"
 #include "bruit/core/message.h"
 #include "bruit/maelstrom/errors.h"
-#include "bruit/workbench/history/history.h"
 #include "bruit/workbench/options/test_options.h"
 
 namespace bruit::workbench {

@@ -8,7 +8,7 @@
 #include <deque>
 #include <optional>
 
-#include "bruit/workbench/basics/event_queue.h"
+#include "bruit/basics/event_queue.h"
 #include "bruit/workbench/network/conditions.h"
 #include "bruit/workbench/network/packet.h"
 

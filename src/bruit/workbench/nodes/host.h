@@ -12,11 +12,11 @@
 #include <string>
 #include <string_view>
 
+#include "bruit/basics/disk_state.h"
+#include "bruit/basics/prefetch.h"
+#include "bruit/basics/program_fault.h"
+#include "bruit/checkers/history/member_event.h"
 #include "bruit/core/entry.h"
-#include "bruit/workbench/basics/disk_state.h"
-#include "bruit/workbench/basics/prefetch.h"
-#include "bruit/workbench/basics/program_fault.h"
-#include "bruit/workbench/history/member_event.h"
 #include "bruit/workbench/network/conditions.h"
 #include "bruit/workbench/network/lapse.h"
 #include "bruit/workbench/network/log_source.h"

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 
 namespace bruit::workbench {
 namespace {

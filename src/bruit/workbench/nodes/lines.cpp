@@ -6,11 +6,11 @@
 #include <charconv>
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/utf8.h"
-#include "bruit/workbench/nodes/loose_json.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/utf8.h"
 #include "bruit/workbench/network/client_codec.h"
+#include "bruit/workbench/nodes/loose_json.h"
 
 namespace bruit::workbench {
 

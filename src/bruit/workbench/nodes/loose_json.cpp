@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "bruit/workbench/basics/utf8.h"
+#include "bruit/basics/utf8.h"
 
 namespace bruit::workbench {
 namespace {

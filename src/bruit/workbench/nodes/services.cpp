@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "bruit/basics/random.h"
 #include "bruit/core/check.h"
 #include "bruit/maelstrom/errors.h"
-#include "bruit/workbench/basics/random.h"
 
 namespace bruit::workbench {
 namespace {

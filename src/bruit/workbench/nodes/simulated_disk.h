@@ -11,10 +11,10 @@
 #include <span>
 #include <vector>
 
+#include "bruit/basics/disk_state.h"
 #include "bruit/core/checkpoint.h"
 #include "bruit/core/entry.h"
 #include "bruit/core/journal_queue.h"
-#include "bruit/workbench/basics/disk_state.h"
 
 namespace bruit::workbench {
 

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/basics/node_statistics.h"
-#include "bruit/workbench/basics/random.h"
+#include "bruit/basics/node_statistics.h"
+#include "bruit/basics/random.h"
 #include "bruit/workbench/nodes/host.h"
 #include "bruit/workbench/nodes/node_clock.h"
 

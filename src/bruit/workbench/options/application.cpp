@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/typed_text.h"
 
 namespace bruit::workbench {
 

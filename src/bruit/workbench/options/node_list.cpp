@@ -5,7 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "bruit/workbench/basics/plain_text.h"
+#include "bruit/basics/plain_text.h"
 
 namespace bruit::workbench {
 namespace {

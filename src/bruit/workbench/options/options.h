@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/basics/workload.h"
 #include "bruit/core/time.h"
-#include "bruit/workbench/basics/workload.h"
 
 namespace bruit::workbench {
 

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "bruit/basics/flag_error.h"
 #include "bruit/sandbox/subnet.h"
-#include "bruit/workbench/basics/flag_error.h"
 
 namespace bruit::workbench {
 

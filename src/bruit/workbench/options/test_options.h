@@ -13,7 +13,7 @@
 #include <variant>
 #include <vector>
 
-#include "bruit/workbench/history/cluster.h"
+#include "bruit/checkers/history/cluster.h"
 #include "bruit/workbench/options/date.h"
 #include "bruit/workbench/options/options.h"
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "bruit/workbench/basics/flag_error.h"
+#include "bruit/basics/flag_error.h"
 
 namespace bruit::workbench {
 

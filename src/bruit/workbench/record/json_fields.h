@@ -17,9 +17,9 @@
 #include <variant>
 #include <vector>
 
+#include "bruit/basics/utf8.h"
 #include "bruit/core/time.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/basics/utf8.h"
 
 namespace bruit::workbench {
 

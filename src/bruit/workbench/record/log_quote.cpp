@@ -7,9 +7,9 @@
 #include <cstddef>
 #include <utility>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/text_shapes.h"
 #include "bruit/core/fnv.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/text_shapes.h"
 
 namespace bruit::workbench {
 namespace {

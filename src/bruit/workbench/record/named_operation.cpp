@@ -6,9 +6,9 @@
 #include <iterator>
 #include <string_view>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/history/edn_items.h"
-#include "bruit/workbench/history/history_io.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/checkers/history/edn_items.h"
+#include "bruit/checkers/history/history_io.h"
 
 namespace bruit::workbench {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/history/history.h"
-#include "bruit/workbench/history/speakers.h"
+#include "bruit/checkers/history/history.h"
+#include "bruit/checkers/history/speakers.h"
 
 namespace bruit::workbench {
 

@@ -8,10 +8,10 @@
 #include <map>
 #include <utility>
 
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/sort_by.h"
-#include "bruit/workbench/basics/text_shapes.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/sort_by.h"
+#include "bruit/basics/text_shapes.h"
+#include "bruit/basics/typed_text.h"
 
 namespace bruit::workbench {
 namespace {

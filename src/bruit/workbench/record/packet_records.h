@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/basics/program_fault.h"
 #include "bruit/core/time.h"
-#include "bruit/workbench/basics/program_fault.h"
 
 namespace bruit::workbench {
 

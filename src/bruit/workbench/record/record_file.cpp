@@ -6,8 +6,8 @@
 #include <utility>
 #include <variant>
 
+#include "bruit/checkers/history/compressed_input.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/record/record_fields.h"
 
 namespace bruit::workbench {

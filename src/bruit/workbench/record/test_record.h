@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/basics/file_hashes.h"
+#include "bruit/basics/file_hashes.h"
 #include "bruit/workbench/faults/message_fates.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/network/link_effects.h"

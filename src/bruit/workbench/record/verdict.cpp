@@ -7,8 +7,8 @@
 #include <array>
 #include <utility>
 
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/history/edn_fields.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/checkers/history/edn_fields.h"
 
 namespace bruit::workbench {
 namespace {

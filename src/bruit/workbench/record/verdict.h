@@ -8,11 +8,11 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/check/validity.h"
-#include "bruit/workbench/history/edn.h"
-#include "bruit/workbench/record/named_operation.h"
+#include "bruit/checkers/history/edn.h"
+#include "bruit/checkers/validity.h"
 #include "bruit/workbench/record/application_records.h"
 #include "bruit/workbench/record/log_quote.h"
+#include "bruit/workbench/record/named_operation.h"
 
 namespace bruit::workbench {
 

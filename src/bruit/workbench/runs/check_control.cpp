@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/history/store.h"
+#include "bruit/checkers/history/store.h"
 #include "bruit/workbench/options/application.h"
 #include "bruit/workbench/record/verdict.h"
 #include "bruit/workbench/runs/sandboxed_run.h"

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/history/client_error.h"
+#include "bruit/checkers/history/client_error.h"
 #include "bruit/workbench/trace/load_log.h"
 #include "bruit/workbench/warnings/programs/client_calls.h"
 

@@ -1,7 +1,7 @@
 // What a search needs of the history of a test.
 #pragma once
 
-#include "bruit/workbench/history/history.h"
+#include "bruit/checkers/history/history.h"
 #include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/record/test_record.h"
 

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/basics/phrases.h"
 #include "bruit/core/fnv.h"
-#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/judge/application_rules.h"
 #include "bruit/workbench/judge/disk_events.h"
 #include "bruit/workbench/judge/findings.h"

@@ -8,9 +8,9 @@
 #include <span>
 #include <string>
 
+#include "bruit/checkers/history/compressed_output.h"
+#include "bruit/checkers/history/store.h"
 #include "bruit/workbench/engine/engine.h"
-#include "bruit/workbench/history/compressed_output.h"
-#include "bruit/workbench/history/store.h"
 #include "bruit/workbench/judge/fault_story.h"
 #include "bruit/workbench/judge/message_growth.h"
 #include "bruit/workbench/judge/skipped_work.h"

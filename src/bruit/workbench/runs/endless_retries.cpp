@@ -8,9 +8,9 @@
 #include <functional>
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/figures.h"
+#include "bruit/basics/phrases.h"
 #include "bruit/workbench/trace/fate_log.h"
 
 namespace bruit::workbench {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "bruit/workbench/history/results_text.h"
-#include "bruit/workbench/history/store.h"
+#include "bruit/checkers/history/results_text.h"
+#include "bruit/checkers/history/store.h"
 
 namespace bruit::workbench {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/workbench/check/validity.h"
-#include "bruit/workbench/history/edn.h"
+#include "bruit/checkers/history/edn.h"
+#include "bruit/checkers/validity.h"
 
 namespace bruit::workbench {
 

@@ -7,9 +7,9 @@
 #include <memory>
 #include <vector>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/history/store.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/figures.h"
+#include "bruit/checkers/history/store.h"
 #include "bruit/workbench/options/application.h"
 #include "bruit/workbench/runs/sandboxed_run.h"
 #include "bruit/workbench/trace/trace_hash.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/history/store.h"
+#include "bruit/checkers/history/store.h"
 
 namespace bruit::workbench {
 namespace {

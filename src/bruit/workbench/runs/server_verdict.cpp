@@ -8,9 +8,9 @@
 #include <variant>
 #include <vector>
 
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/check/check_result.h"
-#include "bruit/workbench/history/cluster.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/checkers/check_result.h"
+#include "bruit/checkers/history/cluster.h"
 
 namespace bruit::workbench {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/phrases.h"
 
 namespace bruit::workbench {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "bruit/checkers/history/edn.h"
 #include "bruit/core/time.h"
-#include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/nodes/processes/cluster_wait_state.h"
 
 namespace bruit::workbench {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "bruit/workbench/basics/figures.h"
+#include "bruit/basics/figures.h"
 #include "bruit/workbench/faults/scenario.h"
 
 namespace bruit::workbench {

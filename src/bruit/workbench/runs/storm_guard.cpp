@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/phrases.h"
 #include "bruit/workbench/warnings/conduct_log.h"
 
 namespace bruit::workbench {

@@ -1,7 +1,7 @@
 #include "bruit/workbench/runs/system_obstacles.h"
 
+#include "bruit/basics/excerpt.h"
 #include "bruit/sandbox/sandbox.h"
-#include "bruit/workbench/basics/excerpt.h"
 
 namespace bruit::workbench {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "bruit/workbench/history/store.h"
+#include "bruit/checkers/history/store.h"
 #include "bruit/workbench/options/application.h"
 #include "bruit/workbench/runs/check_control.h"
 #include "bruit/workbench/runs/conclusion.h"

@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include "bruit/checkers/history/edn.h"
 #include "bruit/workbench/engine/engine.h"
-#include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/judge/headline.h"
 #include "bruit/workbench/nodes/processes/child_process.h"
 #include "bruit/workbench/options/test_options.h"

@@ -6,9 +6,9 @@
 #include <array>
 #include <chrono>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/figures.h"
+#include "bruit/basics/phrases.h"
 #include "bruit/workbench/runs/system_obstacles.h"
 #include "bruit/workbench/trace/trace_hash.h"
 

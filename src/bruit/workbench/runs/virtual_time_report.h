@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "bruit/checkers/history/edn.h"
 #include "bruit/core/time.h"
-#include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/nodes/processes/sandbox_host.h"
 #include "bruit/workbench/record/test_record.h"
 

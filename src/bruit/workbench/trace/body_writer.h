@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/history/history.h"
+#include "bruit/checkers/history/history.h"
 #include "bruit/workbench/network/packet.h"
 #include "bruit/workbench/options/test_options.h"
 

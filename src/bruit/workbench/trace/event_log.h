@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/checkers/history/history.h"
+#include "bruit/checkers/history/member_event.h"
 #include "bruit/core/entry.h"
 #include "bruit/workbench/faults/scenario.h"
-#include "bruit/workbench/history/history.h"
-#include "bruit/workbench/history/member_event.h"
 #include "bruit/workbench/network/lapse.h"
 #include "bruit/workbench/network/log_source.h"
 #include "bruit/workbench/network/packet.h"

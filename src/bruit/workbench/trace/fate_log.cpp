@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "bruit/basics/excerpt.h"
 #include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/basics/excerpt.h"
 
 namespace bruit::workbench {
 namespace {

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/history/cluster.h"
+#include "bruit/checkers/history/cluster.h"
 #include "bruit/workbench/trace/event_log.h"
 
 namespace bruit::workbench {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "bruit/workbench/basics/say.h"
+#include "bruit/basics/say.h"
 
 namespace bruit::workbench {
 

@@ -10,9 +10,9 @@
 #include <system_error>
 #include <utility>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/sort_by.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/sort_by.h"
 
 namespace bruit::workbench {
 namespace {

@@ -7,8 +7,8 @@
 #include <system_error>
 #include <variant>
 
+#include "bruit/checkers/history/compressed_input.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/history/compressed_input.h"
 
 namespace bruit::workbench {
 

@@ -7,8 +7,8 @@
 #include <cmath>
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/history/compressed_input.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/checkers/history/compressed_input.h"
 
 namespace bruit::workbench {
 namespace {

@@ -19,8 +19,8 @@
 #include <variant>
 #include <vector>
 
+#include "bruit/checkers/history/history.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/history/history.h"
 
 namespace bruit::workbench {
 

@@ -4,10 +4,10 @@
 
 #include <utility>
 
+#include "bruit/basics/figures.h"
+#include "bruit/checkers/history/edn_json.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/history/edn_json.h"
 #include "bruit/workbench/network/client_codec.h"
 
 namespace bruit::workbench {

@@ -8,11 +8,11 @@
 #include <optional>
 #include <tuple>
 
-#include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/check/set/mistaken_kind.h"
-#include "bruit/workbench/check/set/set_full.h"
-#include "bruit/workbench/history/client_error.h"
+#include "bruit/basics/figures.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/checkers/history/client_error.h"
+#include "bruit/checkers/set/mistaken_kind.h"
+#include "bruit/checkers/set/set_full.h"
 #include "bruit/workbench/warnings/refused_reads.h"
 
 namespace bruit::workbench {

@@ -16,10 +16,10 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/checkers/history/cluster.h"
+#include "bruit/checkers/history/edn.h"
+#include "bruit/checkers/history/history.h"
 #include "bruit/workbench/warnings/outages.h"
-#include "bruit/workbench/history/cluster.h"
-#include "bruit/workbench/history/edn.h"
-#include "bruit/workbench/history/history.h"
 
 namespace bruit::workbench {
 

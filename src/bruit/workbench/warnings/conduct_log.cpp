@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/quantile.h"
-#include "bruit/workbench/history/client_error.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/figures.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/quantile.h"
+#include "bruit/checkers/history/client_error.h"
 #include "bruit/workbench/network/client_codec.h"
 
 namespace bruit::workbench {

@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/history/edn.h"
+#include "bruit/checkers/history/edn.h"
 #include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/trace/event_log.h"
 #include "bruit/workbench/warnings/conduct.h"

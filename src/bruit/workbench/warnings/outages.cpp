@@ -5,8 +5,8 @@
 #include <string>
 #include <variant>
 
+#include "bruit/checkers/history/client_error.h"
 #include "bruit/workbench/faults/has_fault.h"
-#include "bruit/workbench/history/client_error.h"
 
 namespace bruit::workbench {
 namespace {

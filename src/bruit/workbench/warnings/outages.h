@@ -5,10 +5,10 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/checkers/history/cluster.h"
+#include "bruit/checkers/history/history.h"
 #include "bruit/core/time.h"
 #include "bruit/workbench/faults/fault_stretches.h"
-#include "bruit/workbench/history/cluster.h"
-#include "bruit/workbench/history/history.h"
 
 namespace bruit::workbench {
 

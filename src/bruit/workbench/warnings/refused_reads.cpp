@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "bruit/workbench/history/client_error.h"
+#include "bruit/checkers/history/client_error.h"
 
 namespace bruit::workbench {
 

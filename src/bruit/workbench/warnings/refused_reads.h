@@ -1,9 +1,9 @@
 // Refused reads: a node that answers every read with an error shows nothing that could be wrong.
 #pragma once
 
+#include "bruit/checkers/history/cluster.h"
+#include "bruit/checkers/history/history.h"
 #include "bruit/workbench/warnings/conduct.h"
-#include "bruit/workbench/history/cluster.h"
-#include "bruit/workbench/history/history.h"
 
 namespace bruit::workbench {
 

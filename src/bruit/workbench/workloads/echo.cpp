@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "bruit/workbench/history/edn_json.h"
+#include "bruit/checkers/history/edn_json.h"
 
 namespace bruit::workbench {
 namespace {

@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/checkers/history/edn_json.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/history/edn_json.h"
 
 namespace bruit::workbench {
 namespace {

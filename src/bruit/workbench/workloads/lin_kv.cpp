@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "bruit/checkers/history/edn_json.h"
 #include "bruit/core/check.h"
-#include "bruit/workbench/history/edn_json.h"
 
 namespace bruit::workbench {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "bruit/workbench/history/txn_history.h"
+#include "bruit/checkers/history/txn_history.h"
 #include "bruit/workbench/workloads/txn_generator.h"
 #include "bruit/workbench/workloads/workload_rules.h"
 

@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "bruit/workbench/basics/random.h"
+#include "bruit/basics/random.h"
 
 namespace bruit::workbench {
 

@@ -1,6 +1,6 @@
 #include "bruit/workbench/workloads/unique_ids.h"
 
-#include "bruit/workbench/history/edn_json.h"
+#include "bruit/checkers/history/edn_json.h"
 
 namespace bruit::workbench {
 

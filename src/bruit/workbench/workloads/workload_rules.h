@@ -13,9 +13,9 @@
 
 #include <boost/json/object.hpp>
 
-#include "bruit/workbench/basics/random.h"
+#include "bruit/basics/random.h"
+#include "bruit/checkers/history/history.h"
 #include "bruit/workbench/faults/invocation.h"
-#include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/client_codec.h"
 #include "bruit/workbench/network/packet.h"
 #include "bruit/workbench/options/test_options.h"

@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "bruit/workbench/history/history.h"
+#include "bruit/checkers/history/history.h"
 #include "bruit/workbench/options/test_options.h"
 #include "bruit/workbench/workloads/workload_rules.h"
 

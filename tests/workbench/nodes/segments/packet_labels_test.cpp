@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/basics/text_shapes.h"
+#include "bruit/basics/text_shapes.h"
 
 namespace bruit::workbench::packet_labels_test {
 namespace {

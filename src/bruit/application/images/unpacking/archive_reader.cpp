@@ -6,7 +6,7 @@
 #include <new>
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 
 namespace bruit::application {
 

@@ -21,9 +21,9 @@
 #include "bruit/application/images/image_limits.h"
 #include "bruit/application/images/root_paths.h"
 #include "bruit/application/images/unpacking/layers.h"
+#include "bruit/basics/excerpt.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/platform/descriptor.h"
-#include "bruit/workbench/basics/excerpt.h"
 
 namespace bruit::application {
 namespace {

@@ -15,8 +15,8 @@
 
 #include "bruit/application/images/image_limits.h"
 #include "bruit/application/images/root_paths.h"
+#include "bruit/basics/excerpt.h"
 #include "bruit/platform/descriptor.h"
-#include "bruit/workbench/basics/excerpt.h"
 
 namespace bruit::application {
 namespace {

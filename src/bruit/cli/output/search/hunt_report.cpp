@@ -9,19 +9,19 @@
 #include <vector>
 #include <set>
 
-#include "bruit/cli/output/search/summary_report.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/sort_by.h"
 #include "bruit/cli/output/search/round_report.h"
+#include "bruit/cli/output/search/summary_report.h"
 #include "bruit/core/duration.h"
+#include "bruit/search/conditions.h"
+#include "bruit/search/coverage.h"
+#include "bruit/search/draw_faults.h"
+#include "bruit/search/findings/saved_finding.h"
+#include "bruit/search/findings/summary_json.h"
 #include "bruit/terminal/table.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/faults/disk_faults.h"
-#include "bruit/workbench/hunt/conditions.h"
-#include "bruit/workbench/hunt/coverage.h"
-#include "bruit/workbench/hunt/draw_faults.h"
-#include "bruit/workbench/findings/summary_json.h"
-#include "bruit/workbench/findings/saved_finding.h"
 
 namespace bruit::cli {
 namespace {

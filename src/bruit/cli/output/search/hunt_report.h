@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "bruit/search/hunt.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/hunt/hunt.h"
 
 namespace bruit::cli {
 

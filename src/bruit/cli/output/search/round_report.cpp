@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/basics/phrases.h"
 #include "bruit/cli/output/search/summary_report.h"
 #include "bruit/core/duration.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/hunt/planning/planning.h"
+#include "bruit/search/planning/planning.h"
 #include "bruit/workbench/record/verdict.h"
 
 namespace bruit::cli {

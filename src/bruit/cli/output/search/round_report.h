@@ -4,7 +4,7 @@
 #include <boost/json/object.hpp>
 #include <string>
 
-#include "bruit/workbench/hunt/hunt.h"
+#include "bruit/search/hunt.h"
 
 namespace bruit::cli {
 

@@ -9,10 +9,10 @@
 #include <string_view>
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/sort_by.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/sort_by.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/record/verdict.h"
 

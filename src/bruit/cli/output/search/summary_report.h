@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/hunt/summary/search_summary.h"
+#include "bruit/search/summary/search_summary.h"
 
 namespace bruit::cli {
 

@@ -10,8 +10,8 @@
 #include <system_error>
 #include <variant>
 
+#include "bruit/basics/excerpt.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/basics/excerpt.h"
 
 namespace bruit::workbench {
 namespace {

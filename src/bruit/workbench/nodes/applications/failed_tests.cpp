@@ -7,8 +7,8 @@
 #include <initializer_list>
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/workbench/record/message_shape.h"
 
 namespace bruit::workbench {

@@ -5,8 +5,8 @@
 #include <cstddef>
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/typed_text.h"
 
 namespace bruit::workbench {
 namespace {

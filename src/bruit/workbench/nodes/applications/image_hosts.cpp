@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cassert>
 
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 
 namespace bruit::workbench {
 namespace {

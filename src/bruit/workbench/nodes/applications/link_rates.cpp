@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "bruit/workbench/basics/figures.h"
+#include "bruit/basics/figures.h"
 #include "bruit/workbench/options/application.h"
 
 namespace bruit::workbench {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
 
 namespace bruit::workbench {
 namespace {

@@ -6,8 +6,8 @@
 #include <set>
 #include <vector>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
 #include "bruit/workbench/nodes/applications/image_hosts.h"
 
 namespace bruit::workbench {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/plain_text.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/plain_text.h"
 #include "bruit/workbench/nodes/applications/command_output.h"
 #include "bruit/workbench/record/log_quote.h"
 

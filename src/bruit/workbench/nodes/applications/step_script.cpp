@@ -9,7 +9,7 @@
 #include <sstream>
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 
 namespace bruit::workbench {
 namespace {

@@ -18,9 +18,9 @@
 #include <thread>
 #include <utility>
 
+#include "bruit/basics/excerpt.h"
 #include "bruit/platform/files.h"
 #include "bruit/platform/processes.h"
-#include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/nodes/processes/descendants.h"
 #include "bruit/workbench/nodes/processes/foreign_program.h"
 #include "bruit/workbench/nodes/processes/interpreter.h"

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "bruit/basics/excerpt.h"
 #include "bruit/core/duration.h"
-#include "bruit/workbench/basics/excerpt.h"
 
 namespace bruit::workbench {
 namespace {

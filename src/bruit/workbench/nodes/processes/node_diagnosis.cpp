@@ -5,8 +5,8 @@
 #include <optional>
 #include <variant>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
 
 namespace bruit::workbench {
 namespace {

@@ -3,8 +3,8 @@
 #include <system_error>
 #include <utility>
 
-#include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/history/store.h"
+#include "bruit/basics/say.h"
+#include "bruit/checkers/history/store.h"
 
 namespace bruit::workbench {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 #include "bruit/workbench/nodes/host.h"
 #include "bruit/workbench/nodes/processes/node_streams.h"
 

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/signal_names.h"
 #include "bruit/core/duration.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/signal_names.h"
 #include "bruit/workbench/nodes/processes/sandbox_host.h"
 
 namespace bruit::workbench {

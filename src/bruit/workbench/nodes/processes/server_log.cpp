@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/say.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/say.h"
 
 namespace bruit::workbench {
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <utility>
 
+#include "bruit/basics/random.h"
 #include "bruit/sandbox/sandbox.h"
-#include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/nodes/host.h"
 #include "bruit/workbench/nodes/processes/child_process.h"

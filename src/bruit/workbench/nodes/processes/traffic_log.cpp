@@ -7,11 +7,11 @@
 #include <boost/json/value.hpp>
 #include <chrono>
 
+#include "bruit/basics/figures.h"
+#include "bruit/basics/text_shapes.h"
+#include "bruit/checkers/history/store.h"
 #include "bruit/core/fnv.h"
 #include "bruit/core/mix.h"
-#include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/basics/text_shapes.h"
-#include "bruit/workbench/history/store.h"
 
 namespace bruit::workbench {
 namespace {

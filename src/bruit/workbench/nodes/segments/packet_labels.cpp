@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/basics/text_shapes.h"
-#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/basics/text_shapes.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/workbench/nodes/segments/label_text.h"
 
 namespace bruit::workbench {

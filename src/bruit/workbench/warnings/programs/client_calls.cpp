@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "bruit/workbench/history/edn_items.h"
+#include "bruit/checkers/history/edn_items.h"
 
 namespace bruit::workbench {
 

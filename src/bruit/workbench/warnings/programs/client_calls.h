@@ -6,8 +6,8 @@
 #include <span>
 #include <vector>
 
-#include "bruit/workbench/history/cluster.h"
-#include "bruit/workbench/history/history.h"
+#include "bruit/checkers/history/cluster.h"
+#include "bruit/checkers/history/history.h"
 
 namespace bruit::workbench {
 

@@ -6,7 +6,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 
 namespace bruit::workbench {
 namespace {

@@ -6,8 +6,8 @@
 #include <map>
 #include <string>
 
-#include "bruit/workbench/check/stats.h"
-#include "bruit/workbench/history/client_error.h"
+#include "bruit/checkers/history/client_error.h"
+#include "bruit/checkers/stats.h"
 
 namespace bruit::workbench {
 namespace {

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
 
 namespace bruit::workbench {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/basics/phrases.h"
 
 namespace bruit::workbench {
 

@@ -1,0 +1,81 @@
+// The packets of an application as the messages of its report.
+#include "bruit/report/messages/packet_messages.h"
+#include "bruit/report/messages/packet_log.h"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <sstream>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace bruit::workbench::report::packet_messages_test {
+namespace {
+
+using std::chrono::nanoseconds;
+
+RunRecord record_with_packet(const std::string& payload, std::vector<LogLine> log = {}) {
+  RunRecord record;
+  record.nodes = {"api", "db"};
+  record.load_began = nanoseconds(1'000'000'300);
+  record.log = std::move(log);
+  std::istringstream packets("1.000011 api:32769 > db:5432 data " + payload + "\n");
+  replace_messages_by_packets(read_packet_log(packets, record), {}, record);
+  return record;
+}
+
+std::string body_for(const std::string& payload) {
+  return std::string(record_with_packet(payload).body_of(0));
+}
+
+TEST(PacketMessages, ShowATextProtocolWhole) {
+  EXPECT_EQ(body_for(R"(20 *2\x0d\x0a$3\x0d\x0aGET\x0d\x0a$1\x0d\x0ak)"), "*2 $3 GET $1 k");
+}
+
+TEST(PacketMessages, ShowTheSizeAndTheTextsOfABinaryProtocol) {
+  EXPECT_EQ(body_for(R"(300 C\x00\x00\x00\x0fINSERT 0 1\x00Z\x00\x00\x00\x05I\x00orders\x00)"),
+            "[300 binary bytes] INSERT 0 1 | orders");
+  EXPECT_EQ(body_for(R"(5 X\x00\x00\x00\x04)"), "[5 binary bytes]");
+}
+
+TEST(PacketMessages, ShowOnlyTheSizeOfEncryptedBytes) {
+  EXPECT_EQ(body_for(R"(18 \x17\x03\x03\x00\x0dqxT7\x91\xe3\xc4\x88\xfe\xa0Zu\x02)"),
+            "[18 binary bytes]");
+}
+
+TEST(PacketMessages, LastFromTheirSendingToTheirArrival) {
+  using std::chrono::milliseconds;
+  RunRecord record;
+  record.nodes = {"api", "db", "worker"};
+  const std::vector<PacketRecord> packets{{.at = milliseconds(4),
+                                           .from = 2,
+                                           .to = 1,
+                                           .words = "SELECT",
+                                           .sent = milliseconds(3),
+                                           .connection = 2},
+                                          {.at = milliseconds(13),
+                                           .from = 0,
+                                           .to = 1,
+                                           .words = "COMMIT",
+                                           .sent = milliseconds(1),
+                                           .connection = 1}};
+  replace_messages_by_packets(packets, {}, record);
+  const Message& first = record.messages.at(0);
+  EXPECT_EQ(record.types.at(first.type).name, "COMMIT");
+  EXPECT_EQ(first.ended - first.sent, milliseconds(12));
+  EXPECT_EQ(first.sent_meanwhile, 1);
+}
+
+// The packet arrived 10.6 microseconds after the first second, and its line has rounded that time.
+TEST(PacketMessages, PrecedeALogLineOfTheSameInstant) {
+  const RunRecord record = record_with_packet(
+      "4 ping",
+      {{.at = nanoseconds(9'000), .node = "db"}, {.at = nanoseconds(10'300), .node = "db"}});
+  EXPECT_EQ(record.log[0].next_message, 0);
+  EXPECT_EQ(record.log[1].next_message, 1);
+  EXPECT_EQ(record.log[1].at, record.messages.at(0).sent);
+}
+
+}  // namespace
+}  // namespace bruit::workbench::report::packet_messages_test

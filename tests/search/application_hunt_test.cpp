@@ -1,0 +1,367 @@
+// The stages and the controls of a search in an application that is a function of the test.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "bruit/search/aims/strike.h"
+#include "bruit/workbench/faults/has_fault.h"
+#include "instant_jobs.h"
+#include "workbench/judge/judged_application.h"
+
+namespace bruit::workbench::application_test::search {
+namespace {
+
+using Action = StrikeSegment::Action;
+using hunt_test::has;
+using Loss = ChangeRecord::Loss;
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Not;
+
+// The load posts one order, which api writes to db in a transaction.
+Observations usual_run() {
+  Observations seen{.link_effects = {1, 1, 1, 1, 1, 1},
+                    .application = {.setup_length = 1s, .load_length = 10ms, .judged_at = 2s}};
+  const auto add = [&](HostLink link, const char* label) {
+    const std::uint64_t order = seen.packets.size() + 1;
+    const Duration sent = std::chrono::milliseconds(order);
+    seen.packets.push_back({.at = sent + 1ms,
+                            .from = link.from,
+                            .to = link.to,
+                            .size = 9,
+                            .is_reply = link.from > link.to,
+                            .words = label,
+                            .sent = sent,
+                            .connection = link.from + link.to,
+                            .order = order,
+                            .label = label});
+  };
+  add({step_host, api}, "POST /orders");
+  add({api, db}, "INSERT");
+  add({db, api}, "OK");
+  add({api, db}, "COMMIT");
+  add({db, api}, "OK");
+  add({api, step_host}, "201 Created");
+  seen.packets.push_back({.at = 8ms, .from = db, .to = api, .kind = PacketRecord::Kind::accept});
+  seen.segments.requests = {{"POST /orders", 1, 1, 1ms, 6ms, 201}};
+  return seen;
+}
+
+// It returns the message of the failed check, or nothing.
+using Bug = std::function<std::string(const HuntCase&)>;
+
+class ApplicationHunt : public testing::Test {
+ public:
+  HuntResult search(const Bug& bug) {
+    tests.clear();
+    hunt_test::InstantJobs jobs([](const HuntCase&) { return TestOutcome::Kind::passed; });
+    jobs.places = places;
+    jobs.amend = [&](const HuntCase& test, TestRecord& record) {
+      tests.push_back(test);
+      record = {.seen = seen, .repeatability = {.is_repeatable = true}};
+      if (!test.scenario.faults.empty()) record.seen.application.judged_at = 40s;
+      const auto* const strike = find_fault<StrikeSegment>(test.scenario);
+      if (strike != nullptr && strike->action != Action::late) {
+        record.seen.segments.race = {seen.segments.requests.front()};
+      }
+      if (const std::string message = bug(test); !message.empty()) {
+        record.verdict.findings = {
+            {.kind = kind, .severity = Severity::violation, .text = {message}, .message = message}};
+      }
+      if (amend) amend(test, record);
+    };
+    return hunt({.workload = Workload::application,
+                 .faults = kinds,
+                 .seed = 1,
+                 .virtual_time = true,
+                 .sockets = true,
+                 .has_real_threads = false,
+                 .has_directories = true,
+                 .application = std::make_shared<const Application>(application)},
+                limits, jobs);
+  }
+
+  // Of the tests of a clean round, as in "kill middle db".
+  std::vector<std::string> aims() {
+    search([](const HuntCase&) { return ""; });
+    std::vector<std::string> all;
+    for (const HuntCase& test : tests) {
+      if (test.aims.empty()) continue;
+      const Aim& aim = test.aims.back();
+      all.push_back(std::string(row_of(aim.kind).name) + " " +
+                    std::string(name_of(aim.site.place)) + " " + aim.site.service +
+                    (aim.site.group.empty() ? "" : " " + aim.site.group));
+    }
+    return all;
+  }
+
+  static std::string note_of(const HuntResult& result) {
+    const auto note = result.progress.remarks.notes.find("control");
+    return note == result.progress.remarks.notes.end() ? "" : note->second.first;
+  }
+
+  Application application = application_with("version = 2\nblind-check = 'accept'");
+  Observations seen = usual_run();
+  std::vector<FaultKind> kinds{FaultKind::kill, FaultKind::partition, FaultKind::late,
+                               FaultKind::race, FaultKind::idle,      FaultKind::fragment};
+  HuntLimits limits{.search_is_over = [] { return false; }, .stop = {}, .ends_after_round = true};
+  std::string kind = "check-failed";
+  std::function<void(const HuntCase&, TestRecord&)> amend;
+  std::size_t places = 1;
+  std::vector<HuntCase> tests;
+};
+
+bool kills(const HuntCase& test, std::uint32_t host) {
+  return std::ranges::any_of(test.scenario.faults, [host](const TimedFault& timed) {
+    return is_one_of<Kill>(timed.fault) && node_of(timed.fault) == host;
+  });
+}
+
+TEST_F(ApplicationHunt, EachServiceHasAnOutageFirstAndThenTheStagesTakeTurns) {
+  const std::vector<std::string> all = aims();
+  EXPECT_EQ(all.front(), "kill middle db");
+  EXPECT_THAT(std::vector(all.begin(), all.begin() + 4), Contains("kill middle api"));
+  std::set<SearchStage> early;
+  for (std::size_t i = 0; i < 13; ++i) early.insert(tests.at(i).stage);
+  EXPECT_THAT(early, ElementsAre(SearchStage::pilot, SearchStage::opening, SearchStage::races,
+                                 SearchStage::aimed, SearchStage::setup));
+}
+
+TEST_F(ApplicationHunt, ARoundRunsWhatItHasPlannedHoweverManyTestsRunAtOnce) {
+  const HuntResult result = search([](const HuntCase&) { return ""; });
+  for (const StageProgress& stage : result.progress.stages) EXPECT_EQ(stage.tests, stage.planned);
+  EXPECT_EQ(result.progress.runs, result.progress.rounds.size);
+  EXPECT_FALSE(result.is_inconclusive());
+  const std::vector<std::string> alone = aims();
+  places = 5;
+  EXPECT_EQ(aims(), alone);
+}
+
+TEST_F(ApplicationHunt, EachGroupOfSegmentsIsLateAndEachCallOfARequestIsHeld) {
+  EXPECT_THAT(aims(), testing::IsSupersetOf(
+                          {"late segment db api>db COMMIT", "late segment api db>api OK to INSERT",
+                           "race request api test>api POST order",
+                           "race request api test>api POST order while api>db COMMIT",
+                           "idle rest -", "idle rest - forget", "fragment whole -"}));
+}
+
+TEST_F(ApplicationHunt, OnlyAConnectionThatARestHasClosedIsRaced) {
+  EXPECT_THAT(aims(), Not(Contains("idle rest db close api")));
+  seen.segments.closing_links = {{db, api}};
+  EXPECT_THAT(aims(), Contains("idle rest db close api"));
+}
+
+TEST_F(ApplicationHunt, ALoadWithNothingToCopyIsNotInconclusive) {
+  seen.segments.requests.clear();
+  const HuntResult result = search([](const HuntCase&) { return ""; });
+  EXPECT_EQ(result.progress.rounds.request_groups, 0);
+  EXPECT_FALSE(result.is_inconclusive());
+}
+
+TEST_F(ApplicationHunt, TheFileCanSpareSetup) {
+  EXPECT_THAT(aims(), Contains("kill setup db"));
+  application.has_setup_faults = false;
+  EXPECT_THAT(aims(), Not(Contains(HasSubstr(" setup "))));
+}
+
+TEST_F(ApplicationHunt, TheCheckIsTriedOnceWithoutItsServices) {
+  application = application_with("version = 2");
+  amend = [](const HuntCase& test, TestRecord& record) {
+    if (!test.application.checks_without_services) return;
+    record.verdict.findings = {{"blind-check", Severity::doubt, {"It tests nothing."}}};
+  };
+  EXPECT_TRUE(search([](const HuntCase&) { return ""; }).has_flawed_tests());
+  EXPECT_EQ(std::ranges::count(tests, SearchStage::blind, &HuntCase::stage), 1);
+}
+
+TEST_F(ApplicationHunt, AHostIsCrashedAgainWhereAFaultHasShownSomethingNew) {
+  amend = [](const HuntCase& test, TestRecord& record) {
+    if (!kills(test, db)) return;
+    record.seen.application.load_length = 31s;
+    record.seen.disks.syncs = {{api, 2s, 2s, true, {}, "fsync()", "backlog"}};
+  };
+  EXPECT_THAT(aims(), Contains(HasSubstr("kill again api")));
+}
+
+TEST_F(ApplicationHunt, TheOneTruncationAmongManyChangesIsStruckFirstAndTheRestIsReported) {
+  kinds = {FaultKind::kill};
+  for (int i = 0; i < 300; ++i) {
+    const std::string path{static_cast<char>('a' + i % 26), static_cast<char>('a' + i / 26)};
+    seen.disks.changes.push_back({db, 1ms + i * 10us, 0, i == 250 ? "open()" : "write()", path,
+                                  i == 250 ? Loss::truncation : Loss::none});
+  }
+  const std::vector<std::string> all = aims();
+  const auto first = std::ranges::find_if(
+      all, [](const std::string& aim) { return aim.starts_with("kill change"); });
+  EXPECT_THAT(*first, HasSubstr("open()"));
+  const auto struck_changes = [&] {
+    const HuntResult result = search([](const HuntCase&) { return ""; });
+    const auto& reach = result.progress.rounds.reach;
+    const auto changes = std::ranges::find(reach, "changes of files", &RoundProgress::Reach::what);
+    EXPECT_EQ(changes->all, 300);
+    return changes->struck;
+  };
+  const std::uint64_t in_one_round = struck_changes();
+  EXPECT_LT(in_one_round, 100);
+  limits.ends_after_round = false;
+  limits.tests_max = 2 * tests.size() + 5;
+  EXPECT_GE(struck_changes(), in_one_round + 20);
+}
+
+TEST_F(ApplicationHunt, EverySyncIsStruckIfThereAreFew) {
+  kinds = {FaultKind::power_cut};
+  const auto struck_of = [&](int count) {
+    seen.disks.syncs.clear();
+    for (int i = 0; i < count; ++i) {
+      seen.disks.syncs.push_back({db, 1ms + i * 10us, 1ms + i * 10us, true, {}, "fsync()", "log"});
+    }
+    return std::ranges::count_if(aims(),
+                                 [](const auto& aim) { return aim.starts_with("power-cut sync"); });
+  };
+  EXPECT_EQ(struck_of(50), 50);
+  EXPECT_EQ(struck_of(100), struck_of(200));
+}
+
+TEST_F(ApplicationHunt, ACommandGetsBothFullDisksAndKillsBeforeAnyPowerCut) {
+  application = application::parse_application("version = 2\nload = 'l'\ncheck = 'c'\n");
+  kinds = {FaultKind::power_cut, FaultKind::kill, FaultKind::disk_full};
+  seen = {.disks = {.changes = {{step_host, 1ms, 1, "write()", "out"}}},
+          .application = {.load_length = 10ms}};
+  const std::vector<std::string> all = aims();
+  EXPECT_TRUE(std::ranges::is_sorted(all, {}, [](const std::string& aim) { return aim.front(); }));
+  EXPECT_LT(tests.at(1).scenario.faults.back().at, 2ms);
+  EXPECT_GT(tests.at(2).scenario.faults.back().at, 10ms);
+  EXPECT_THAT(std::vector(all.begin(), all.begin() + 2), testing::Each(HasSubstr("disk-full")));
+}
+
+TEST_F(ApplicationHunt, AFaultIsBlamedAfterAControlThatCountsAsNoTest) {
+  limits.shrinking_tests_max = 0;
+  const HuntResult result =
+      search([](const HuntCase& test) { return kills(test, db) ? "lost" : ""; });
+  EXPECT_TRUE(result.find.value().has_control);
+  EXPECT_EQ(result.find->found_after, 2);
+  EXPECT_EQ(result.progress.controls, 1);
+}
+
+TEST_F(ApplicationHunt, AFailureThatOnlyNeedsTimeHasNoFault) {
+  const HuntResult result = search([](const HuntCase& test) {
+    const bool is_late = has<Kill>(test) || test.application.check_at >= 25s;
+    return is_late ? "the token has expired" : "";
+  });
+  EXPECT_THAT(result.find.value().test.scenario.faults, IsEmpty());
+  EXPECT_GE(result.find->test.application.check_at, 25s);
+  EXPECT_LT(result.find->test.application.check_at, 40s);
+}
+
+TEST_F(ApplicationHunt, AFailureThatOnlyNeedsItsSeedHasNoFault) {
+  kinds = {FaultKind::drift};
+  const HuntResult result = search(
+      [&](const HuntCase& test) { return test.seed == tests.front().seed ? "" : "unlucky"; });
+  EXPECT_THAT(result.find.value().test.scenario.faults, IsEmpty());
+  EXPECT_FALSE(result.find->test.application.check_at);
+}
+
+TEST_F(ApplicationHunt, AControlThatFailsOtherwiseExcusesNothing) {
+  const HuntResult result = search([](const HuntCase& test) {
+    return has<Kill>(test) ? "lost" : test.application.check_at ? "expired" : "";
+  });
+  EXPECT_TRUE(has<Kill>(result.find.value().test));
+}
+
+TEST_F(ApplicationHunt, ASetupThatCannotBeRepeatedIsOnlyANote) {
+  kind = "start-timeout";
+  const auto is_struck = [](const HuntCase& test) {
+    return has<Kill>(test) && test.scenario.faults.front().precedes_load();
+  };
+  EXPECT_TRUE(search([&](const HuntCase& test) { return is_struck(test) ? "409" : ""; }).find);
+  const HuntResult result = search([&](const HuntCase& test) {
+    return is_struck(test) || test.application.repeats_setup ? "409" : "";
+  });
+  EXPECT_FALSE(result.find);
+  EXPECT_THAT(note_of(result), HasSubstr("`setup` cannot be repeated"));
+}
+
+TEST_F(ApplicationHunt, ARaceCountsOnlyIfBothOrdersPass) {
+  for (const Action also : {Action::race, Action::copy_first, Action::copy_last}) {
+    const HuntResult result = search([also](const HuntCase& test) {
+      const auto* const strike = find_fault<StrikeSegment>(test.scenario);
+      return strike != nullptr && (strike->action == Action::race || strike->action == also)
+                 ? "two orders"
+                 : "";
+    });
+    EXPECT_EQ(result.find.has_value(), also == Action::race);
+    EXPECT_EQ(note_of(result).empty(), also == Action::race);
+  }
+}
+
+TEST_F(ApplicationHunt, ARestCountsOnlyIfTheLoadRepeatsAndTheTestDoesNotExpire) {
+  const auto rests = [](const HuntCase& test, Duration least) {
+    const auto* const repeat = find_fault<RepeatLoad>(test.scenario);
+    return repeat != nullptr && repeat->rest >= least;
+  };
+  const HuntResult stale =
+      search([&](const HuntCase& test) { return rests(test, 60s) ? "a" : ""; });
+  EXPECT_FALSE(rests(stale.find.value().test, 80s));
+  const HuntResult once = search([&](const HuntCase& test) { return rests(test, 0s) ? "a" : ""; });
+  EXPECT_FALSE(once.find);
+  EXPECT_THAT(note_of(once), HasSubstr("The load cannot be repeated"));
+  const HuntResult expires = search([&](const HuntCase& test) {
+    return rests(test, 60s) ? "401 for the load" : test.application.check_at ? "401" : "";
+  });
+  EXPECT_FALSE(expires.find);
+  EXPECT_THAT(note_of(expires), HasSubstr("The test expires"));
+}
+
+TEST_F(ApplicationHunt, ALateSegmentShrinksToAboutTheLeastDelay) {
+  const HuntResult result = search([](const HuntCase& test) {
+    const auto* const late = find_fault<StrikeSegment>(test.scenario);
+    return late != nullptr && late->action == Action::late && late->delay >= 12ms ? "early" : "";
+  });
+  const Duration delay = find_fault<StrikeSegment>(result.find.value().test.scenario)->delay;
+  EXPECT_GE(delay, 12ms);
+  EXPECT_LE(delay, 15ms);
+}
+
+std::string two_bugs(const HuntCase& test) {
+  const std::string number = std::to_string(test.scenario.faults.size() + test.seed);
+  if (has<CutLinks>(test)) return "order " + number + " is doubled";
+  return has<Kill>(test) ? "order " + number + " is lost" : "";
+}
+
+TEST_F(ApplicationHunt, KeepGoingCountsEachBugOnce) {
+  limits.keep_going = true;
+  EXPECT_EQ(search(two_bugs).other_finds.size(), 1);
+}
+
+TEST_F(ApplicationHunt, IgnoringOneBugReportsTheOtherAndIgnoringBothQuotesThem) {
+  for (const char* word : {"lost", "doubled"}) {
+    const HuntFind find = search(two_bugs).find.value();
+    EXPECT_THAT(find.outcome.why, HasSubstr(word));
+    limits.policy.ignored.push_back(identity_of(*find.outcome.failures.begin()));
+  }
+  const HuntResult result = search(two_bugs);
+  EXPECT_FALSE(result.find);
+  std::set<std::string> faults;
+  for (const auto& [identity, failure] : result.progress.ignored_failures) {
+    EXPECT_THAT(failure.gist, HasSubstr("order"));
+    faults.insert(failure.faults.begin(), failure.faults.end());
+  }
+  EXPECT_THAT(faults, ElementsAre("kill", "partition"));
+}
+
+TEST_F(ApplicationHunt, ATestThatFailsWithoutFaultsIsNoFindingAndCannotBeIgnored) {
+  limits.policy.ignored = {"check-failed"};
+  const HuntResult result = search([](const HuntCase&) { return "broken"; });
+  EXPECT_FALSE(result.find);
+  EXPECT_THAT(result.progress.why_unchecked, HasSubstr("must pass without faults"));
+}
+
+}  // namespace
+}  // namespace bruit::workbench::application_test::search
