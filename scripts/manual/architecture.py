@@ -14,13 +14,12 @@ CENTRE, WIDTH, HEIGHT, ROW = 430, 120, 26, 40
 PLACES = {
     "core": (500, 0), "maelstrom": (CENTRE, 1), "platform": (690, 0.9), "journal": (815, 2),
     "broadcast_node": (190, 2), "mesh": (800, 3), "agent": (800, 4), "sandbox": (85, 1.6),
-    "workbench/basics": (CENTRE, 2), "workbench/options": (CENTRE, 3), "workbench/history": (CENTRE, 4),
-    "workbench/network": (295, 5), "workbench/check": (565, 5), "workbench/faults": (295, 6),
-    "workbench/record": (565, 7), "workbench/nodes": (85, 8), "workbench/trace": (295, 7), "workbench/hunt": (690, 8),
-    "workbench/warnings": (CENTRE, 8), "workbench/workloads": (CENTRE, 9), "workbench/engine": (CENTRE, 10),
-    "workbench/findings": (690, 9), "workbench/judge": (CENTRE, 11),
-    "workbench/report": (565, 12), "workbench/simulator": (CENTRE, 13), "workbench/runs": (CENTRE, 14),
-    "application": (130, 15.4), "simulation": (330, 15.4), "serve": (640, 15.4), "playground": (720, 16.4),
+    "basics": (CENTRE, 2), "checkers": (CENTRE, 3), "workbench/options": (CENTRE, 4.2),
+    "workbench/network": (CENTRE, 5.2), "workbench/faults": (CENTRE, 6.2), "workbench/record": (580, 7.2),
+    "workbench/trace": (CENTRE, 7.2), "workbench/nodes": (280, 8.2), "workbench/warnings": (CENTRE, 8.2),
+    "workbench/workloads": (CENTRE, 9.2), "workbench/engine": (CENTRE, 10.2), "workbench/judge": (CENTRE, 11.2),
+    "workbench/runs": (CENTRE, 12.2), "simulator": (CENTRE, 13.4), "report": (640, 13.4), "search": (CENTRE, 14.4),
+    "application": (130, 15.4), "simulation": (330, 15.6), "serve": (640, 15.4), "playground": (720, 16.4),
     "cli": (CENTRE, 17.4), "terminal": (930, 3), "flag_parsers": (930, 6), "node_program": (915, 14.8),
 }
 WIDE = {"core": 980}
@@ -80,14 +79,14 @@ def path(user, used):
 
 def draw(uses):
     _, _, top, _ = box("workbench/runs")
-    _, _, _, bottom = box("workbench/basics")
+    _, _, _, bottom = box("workbench/options")
     lines = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1000 {TOP + 24:g}">',
              "<title>The modules of bruit and of its workbench</title>", f"<style>{STYLE}</style>",
              '<marker id="head" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" orient="auto">'
              '<path class="head" d="M0 0L8 4L0 8z"/></marker>',
              '<rect class="paper" width="100%" height="100%"/>',
-             f'<rect class="workbench" x="10" y="{top - 9:g}" width="750" height="{bottom - top + 16:g}" rx="8"/>',
-             f'<text x="60" y="{bottom - 6:g}">workbench</text>']
+             f'<rect class="workbench" x="205" y="{top - 9:g}" width="450" height="{bottom - top + 16:g}" rx="8"/>',
+             f'<text x="255" y="{bottom - 6:g}">workbench</text>']
     for user, used in arrows(uses):
         if PLACES[user][1] <= PLACES[used][1]:
             sys.exit(f"architecture.py: {user} may use {used}, and so must stand above it: see PLACES")

@@ -12,6 +12,9 @@
 #
 # Rooms may be nested: core/anti_entropy is a room of its own if it has a README.md. Permission to use a room does not
 # include the rooms inside it.
+#
+# The folders directly below SOURCE_FOLDER are modules. No module may use one that uses it, whichever of their rooms do
+# that, and none may have more than a quarter of all lines.
 set -euo pipefail
 
 readonly most_side_by_side=25
@@ -51,6 +54,19 @@ if ! loop=$(for room in "${!rooms[@]}"; do
 done | tsort 2>&1 > /dev/null); then
   fail "READMEs allow a circle: $(sed '1d; /contains a loop/,$d; s/^tsort: //' <<< "$loop" | tr '\n' ' ')"
 fi
+
+if ! loop=$(for room in "${!rooms[@]}"; do
+  for used in ${rooms[$room]}; do echo "${used%%/*} ${room%%/*}"; done
+done | tsort 2>&1 > /dev/null); then
+  fail "READMEs allow a circle of modules: $(sed '1d; /contains a loop/,$d; s/^tsort: //' <<< "$loop" | tr '\n' ' ')"
+fi
+
+lines_below() { find "$1" \( -name '*.h' -o -name '*.cpp' \) -exec cat {} + | wc -l; }
+all_lines=$(lines_below "$source")
+for module in "$source"/*/; do
+  lines=$(lines_below "$module")
+  ((4 * lines <= all_lines)) || fail "$module: $lines of $all_lines lines are more than a quarter; split the module"
+done
 
 # room_of FILE_OR_FOLDER: sets `room` to the nearest one.
 room_of() {

@@ -25,7 +25,7 @@ struct JudgeOptions {
   // Of transactions: names of consistency models with commas between them; strict-serializable
   // unless given.
   std::optional<std::string> models{};
-  // Also check what Maelstrom's checkers ignore (check/coverage.h), and search for every kind of
+  // Also check what Maelstrom's checkers ignore (coverage.h), and search for every kind of
   // cycle. A check that compared nothing is then unknown.
   bool complete = false;
   AvailabilityGoal availability = NoAvailabilityGoal{};

@@ -1,5 +1,5 @@
 // The live page has a fixed list of nodes, and refuses requests that need an open cluster. This
-// replaces workbench/simulator/host_members.cpp, which would link the roster and the keys.
+// replaces simulator/host_members.cpp, which would link the roster and the keys.
 #include "bruit/core/check.h"
 #include "bruit/simulator/host_members.h"
 

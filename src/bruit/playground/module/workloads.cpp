@@ -1,5 +1,5 @@
 // The playground spreads values and does nothing else. This takes the place of
-// workbench/workloads/workloads.cpp and workbench/check/table.cpp, which would bring all other
+// workbench/workloads/workloads.cpp and checkers/table.cpp, which would bring all other
 // workloads and their checkers along.
 #include "bruit/workbench/workloads/workloads.h"
 #include "bruit/checkers/kafka/past_exceptions.h"
