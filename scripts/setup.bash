@@ -397,7 +397,7 @@ how_to_get() {
   printf 'Or install the following yourself and set BRUIT_INSTALL=no:%s\n' "$(needed_things "$@")"
 }
 
-# conda-forge has no Chart.js, so it comes from npm. src/bruit/workbench/CMakeLists.txt knows this directory.
+# conda-forge has no Chart.js, so it comes from npm. src/bruit/report/CMakeLists.txt knows this directory.
 install_chart_js() {
   local prefix=$root/build/npm
   [[ -d $prefix/node_modules/chart.js ]] && return

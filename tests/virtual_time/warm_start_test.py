@@ -170,9 +170,10 @@ class Searches(WarmCase):
             self.bruit("replay", run.results["finding"], *flags, status=1)
 
     def test_a_failure_that_needs_a_warm_start_is_no_finding(self):
-        # The check looks at the flags of its test, and fails only after a fault and with warm starts.
-        self.write({"s": HEAVY + STAY}, load="true", blind_check="accept",
-                   check="! grep -qae '--warm-starts.*--schedule' /proc/$PPID/cmdline")
+        # Only the second test fails. It is the first with a fault and with warm starts, and the third repeats it without.
+        (self.directory / "out").mkdir()
+        self.write({"s": HEAVY + STAY}, load="echo >> out/tests", shared=["out"], blind_check="accept",
+                   check='test "$(wc -l < out/tests)" != 2')
         run = self.hunt("--tests", 6, "--jobs", 1, "--kinds", "pause", status=(0, 2))
         self.assertEqual((run.results["found"], run.results["undecided"]), (False, 1))
         self.assertIn("it failed with warm starts, and passed without them", run.said)

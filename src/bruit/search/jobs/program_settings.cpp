@@ -48,8 +48,8 @@ double with_six_digits(double number) {
   return std::strtod(fmt::format("{:g}", number).c_str(), nullptr);
 }
 
-Duration truncated_seconds(double seconds) {
-  return std::chrono::duration_cast<Duration>(std::chrono::duration<double>(seconds));
+Duration truncated_seconds(double count) {
+  return std::chrono::duration_cast<Duration>(std::chrono::duration<double>(count));
 }
 
 // The command must repeat the test to the nanosecond. But flags_of() prints some numbers with six
