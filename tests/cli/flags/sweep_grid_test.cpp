@@ -114,7 +114,7 @@ TEST(SweepGrid, LeavesAFlagOutWhereItsOtherHalfIsMissing) {
               ElementsAre(Values{"rounds", "none", ""}, Values{"rounds", "partition+kill", "one"},
                           Values{"rounds", "partition+kill", "majority"}));
   EXPECT_TRUE(is_nemesis(workbench::FaultKind::kill, shapes.points[1].options.test.faults));
-  EXPECT_THAT(values(grid({"--region-latency", "50,100"})), ElementsAre(Values{"rounds", ""}));
+  EXPECT_THAT(refusal({"--region-latency", "50,100"}), HasSubstr("Add --regions"));
 }
 
 TEST(SweepGrid, TakesTheBudgetOfAChallenge) {
