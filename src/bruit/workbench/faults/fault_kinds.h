@@ -43,7 +43,7 @@ enum class FaultSet : std::uint8_t { chaos, all, none };
 // What a fault of links does to a message that it meets.
 enum class MessageEffect : std::uint8_t { none, lost, duplicated, held, cut, delayed };
 
-// How a search aims a kind (search/aims/strike.h). One of the shape `whole` lasts for the whole load.
+// How a search aims a kind (search/aims/strike.h). The shape `whole` lasts for the whole load.
 enum class FaultShape : std::uint8_t {
   whole,
   crash,
