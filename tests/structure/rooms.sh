@@ -4,7 +4,7 @@
 #   rooms.sh SOURCE_FOLDER EXCEPTIONS
 #
 # A folder with a README.md is a room, and a file belongs to the nearest room above it. The README's line
-# "May use: core, workbench/basics." names the rooms that its files may include, "nothing" if none. No room may
+# "May use: core, workbench/options." names the rooms that its files may include, "nothing" if none. No room may
 # use one that uses it, straight or through others. A line of EXCEPTIONS is an #include that breaks the rule
 # today: "FILE -> FILE"; one that is not needed any more is an error, so that the list only gets shorter.
 # Below SOURCE_FOLDER no folder has more than 25 sources side by side, a .h and its .cpp counted as one. scripts/lint limits
@@ -12,6 +12,9 @@
 #
 # Rooms may be nested: core/anti_entropy is a room of its own if it has a README.md. Permission to use a room does not
 # include the rooms inside it.
+#
+# The folders directly below SOURCE_FOLDER are modules. No module may use one that uses it, whichever of their rooms do
+# that, and none may have more than a quarter of all lines.
 set -euo pipefail
 
 readonly most_side_by_side=25
@@ -51,6 +54,19 @@ if ! loop=$(for room in "${!rooms[@]}"; do
 done | tsort 2>&1 > /dev/null); then
   fail "READMEs allow a circle: $(sed '1d; /contains a loop/,$d; s/^tsort: //' <<< "$loop" | tr '\n' ' ')"
 fi
+
+if ! loop=$(for room in "${!rooms[@]}"; do
+  for used in ${rooms[$room]}; do echo "${used%%/*} ${room%%/*}"; done
+done | tsort 2>&1 > /dev/null); then
+  fail "READMEs allow a circle of modules: $(sed '1d; /contains a loop/,$d; s/^tsort: //' <<< "$loop" | tr '\n' ' ')"
+fi
+
+lines_below() { find "$1" \( -name '*.h' -o -name '*.cpp' \) -exec cat {} + | wc -l; }
+all_lines=$(lines_below "$source")
+for module in "$source"/*/; do
+  lines=$(lines_below "$module")
+  ((4 * lines <= all_lines)) || fail "$module: $lines of $all_lines lines are more than a quarter; split the module"
+done
 
 # room_of FILE_OR_FOLDER: sets `room` to the nearest one.
 room_of() {

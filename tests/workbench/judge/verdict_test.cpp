@@ -11,10 +11,10 @@
 #include <tuple>
 #include <vector>
 
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/history/history_io.h"
+#include "bruit/basics/excerpt.h"
+#include "bruit/checkers/history/history_io.h"
 #include "bruit/workbench/judge/judge.h"
-#include "workbench/check/history_builder.h"
+#include "checkers/history_builder.h"
 
 namespace bruit::workbench::verdict_test {
 namespace {
@@ -32,7 +32,7 @@ struct Circumstances {
 
 Verdict judge(Workload workload, const History& history, const Circumstances& given = {}) {
   TestOptions options;
-  options.workload = workload;
+  options.load.workload = workload;
   const CheckerResults checked = check_workload(workload, history, {}, NoAvailabilityGoal{});
   return judge({.options = options,
                 .history = history,

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/simulator/invariants/invariants.h"
-#include "bruit/workbench/options/options.h"
-#include "bruit/workbench/simulator/simulation.h"
+#include "bruit/simulator/invariants/invariants.h"
+#include "bruit/simulator/simulation.h"
+#include "bruit/workbench/options/test_options.h"
 
 namespace bruit::cli {
 
@@ -19,6 +19,10 @@ void add_expectations_to(CLI::App& app, workbench::Expectations& expectations);
 void add_remove_after_to(CLI::App& app, workbench::Duration& remove_after);
 // Throws CLI::ValidationError if the nodes cannot form an open cluster.
 void check_open_cluster(const workbench::SimulationOptions& options);
+
+// Gives a test of programs its schedule, with the checks of --schedule, because a user may have
+// edited the finding that it comes from. Throws CLI::ValidationError.
+void apply_schedule_of_search(const std::string& text, workbench::TestOptions& options);
 
 class FaultFlags {
  public:
@@ -48,7 +52,6 @@ class FaultFlags {
   void read_latency_matrix(workbench::TestOptions& options) const;
   void read_latency_replay(workbench::TestOptions& options) const;
   void read_schedule(workbench::TestOptions& options) const;
-  void check_nodes(workbench::TestOptions& options, Nodes nodes) const;
 
   const CLI::App* app_ = nullptr;
   std::vector<std::string> faults_;
@@ -59,7 +62,7 @@ class FaultFlags {
   std::string latency_matrix_;
   std::string latency_replay_;
   workbench::Duration start_spread_{};
-  workbench::Duration remove_after_ = workbench::TestOptions().remove_after;
+  workbench::Duration remove_after_ = workbench::EnvironmentOptions().remove_after;
   workbench::Expectations expectations_;
 };
 

@@ -10,12 +10,13 @@
 #include <stdexcept>
 #include <utility>
 
+#include "bruit/basics/phrases.h"
+#include "bruit/basics/typed_text.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/text/suggestion.h"
 #include "bruit/flag_parsers/read_number.h"
+#include "bruit/search/planning/planning.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
 
@@ -24,18 +25,16 @@ namespace {
 
 using workbench::FaultHosts;
 using workbench::FaultKind;
-using workbench::FaultOptions;
 using workbench::FaultRow;
 using workbench::FaultSet;
 using workbench::row_of;
-using Default = workbench::HuntedFaults::Default;
 
 bool is_random(const FaultRow& row) { return !row.random.help.empty(); }
 bool takes_probability(const FaultRow& row) {
-  return std::holds_alternative<double FaultOptions::*>(row.random.field);
+  return std::holds_alternative<double>(row.random.usual);
 }
 bool takes_time(const FaultRow& row) {
-  return std::holds_alternative<workbench::Duration FaultOptions::*>(row.random.field);
+  return std::holds_alternative<workbench::Duration>(row.random.usual);
 }
 
 std::string form_of(const FaultRow& row) {
@@ -183,16 +182,13 @@ std::vector<NamedFault> parse_random_faults(const std::string& flag,
 
 // Each kind has its own random stream, so it occurs among the others exactly if it occurs alone.
 void note_absent_faults(const workbench::TestOptions& options) {
-  if (options.scenario != nullptr || options.random_options) return;
-  workbench::TestOptions calm = options;
-  calm.faults = {};
-  for (const FaultRow& row : workbench::fault_rows()) {
-    if (row.random.nemesis != nullptr) calm.*row.random.nemesis = false;
-  }
+  if (options.faults.scenario != nullptr || options.environment.random_options) return;
   const auto is_absent = [&](const FaultRow& row) {
-    if (!row.random.recurs || !is_selected(row, options) || !can_occur(row, options)) return false;
-    workbench::TestOptions alone = calm;
-    select_fault(row.kind, alone);
+    if (!row.random.recurs || !is_selected(row.kind, options.faults) || !can_occur(row, options))
+      return false;
+    workbench::TestOptions alone = options;
+    alone.faults.kinds.clear();
+    select_fault(row.kind, alone.faults);
     return workbench::generate_faults(alone).faults.empty();
   };
   const auto names = describe_rows(is_absent, [](const FaultRow& row) { return row.name; });
@@ -205,40 +201,26 @@ void note_absent_faults(const workbench::TestOptions& options) {
 bool can_occur(const FaultRow& row, const workbench::TestOptions& options) {
   const bool needs_journals =
       row.hosts == FaultHosts::journals || row.hosts == FaultHosts::members_with_journals;
-  return (options.nodes.size() > 1 || !row.needs_peers) &&
-         (options.may_have_journals() || !needs_journals);
+  return (options.load.nodes.size() > 1 || !row.needs_peers) &&
+         (options.environment.may_have_journals() || !needs_journals);
 }
 
-std::vector<FaultKind> parse_hunted_faults(std::span<const std::string> words,
-                                           bool has_virtual_time) {
-  std::vector<FaultKind> kinds;
-  if (is_none("--kinds", words)) return kinds;
+std::vector<workbench::NamedKinds> parse_hunted_faults(std::span<const std::string> words) {
+  std::vector<workbench::NamedKinds> named;
+  if (is_none("--kinds", words)) return named;
   for (const std::string& written : words) {
     const std::string word = with_standard_fault_name(written);
-    const std::vector<FaultKind> set = hunted_kinds_in_set(word);
-    if (set.empty()) kinds.push_back(parse_hunted_fault(word));
-    for (const FaultKind kind : set) {
-      const bool applies =
-          has_virtual_time || word == "clock" || word == "disk" || !needs_virtual_time(kind);
-      if (applies && hunted_as(kind) == kind) kinds.push_back(kind);
+    std::vector<FaultKind> set = hunted_kinds_in_set(word);
+    if (set.empty()) {
+      named.push_back({.kinds = {parse_hunted_fault(word)}});
+      continue;
     }
+    std::erase_if(set, [](FaultKind kind) { return hunted_as(kind) != kind; });
+    named.push_back({.kinds = std::move(set),
+                     .is_optional = word != "clock" && word != "disk",
+                     .is_all = word == "all"});
   }
-  return kinds;
-}
-
-bool can_strike_command(workbench::FaultKind kind) {
-  using workbench::FaultShape;
-  return kind == workbench::FaultKind::disk || shape_of(kind) == FaultShape::crash ||
-         shape_of(kind) == FaultShape::disk;
-}
-
-std::vector<FaultKind> default_hunted_faults(bool has_server) {
-  std::vector<FaultKind> kinds = workbench::hunted_kinds();
-  std::erase_if(kinds, [has_server](FaultKind kind) {
-    const Default by_default = row_of(kind).hunted.by_default;
-    return by_default == Default::off || (by_default == Default::with_server && !has_server);
-  });
-  return kinds;
+  return named;
 }
 
 std::string why_not_generated(FaultKind kind, std::string_view command) {
@@ -298,9 +280,8 @@ std::string faults_help() {
 }
 
 std::string nemesis_choices() {
-  const auto names =
-      describe_rows([](const FaultRow& row) { return row.random.nemesis != nullptr; },
-                    [](const FaultRow& row) { return row.name; });
+  const auto names = describe_rows([](const FaultRow& row) { return row.random.is_of_jepsen(); },
+                                   [](const FaultRow& row) { return row.name; });
   return fmt::format("{{none,{}}}", fmt::join(names, ","));
 }
 
@@ -315,8 +296,8 @@ std::string hunted_faults_choices() {
 }
 
 std::string hunted_faults_help() {
-  const std::vector<FaultKind> usual = default_hunted_faults(false);
-  std::vector<FaultKind> of_servers = default_hunted_faults(true);
+  const std::vector<FaultKind> usual = workbench::default_hunted_faults(false);
+  std::vector<FaultKind> of_servers = workbench::default_hunted_faults(true);
   std::erase_if(of_servers, [&](FaultKind kind) { return std::ranges::count(usual, kind) > 0; });
   return fmt::format(
       "Inject these faults, separated by commas: {}, clock (the three clock faults), disk "

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "bruit/simulator/simulation_batch.h"
 #include "bruit/terminal/screen.h"
-#include "bruit/workbench/simulator/simulation_batch.h"
 
 namespace bruit::cli {
 
@@ -26,7 +26,7 @@ std::string simulation_table(const workbench::SimulationSummary& summary, const 
 // A table of how often the runs needed each documented exception. Empty for a fixed list.
 std::string exceptions_text(const workbench::SimulationSummary& summary, const terminal::Screen& screen);
 
-// What TestOptions::random_options draws from this seed.
+// What EnvironmentOptions::random_options draws from this seed.
 std::string drawn_options_text(workbench::SimulationOptions options, std::uint64_t seed, const terminal::Screen& screen);
 
 // One line for each run, with a header; times in milliseconds, empty where there is no figure.

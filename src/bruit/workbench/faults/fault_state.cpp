@@ -4,16 +4,16 @@
 #include <utility>
 #include <variant>
 
-#include "bruit/workbench/basics/match.h"
+#include "bruit/basics/match.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/has_fault.h"
 
 namespace bruit::workbench {
 
 FaultState::FaultState(const TestOptions& options)
-    : FaultState(static_cast<std::uint32_t>(options.nodes.size()),
-                 {options.latency_distribution, options.latency}) {
-  conditions_.capacity = usual_capacity_ = options.capacity;
+    : FaultState(static_cast<std::uint32_t>(options.load.nodes.size()),
+                 {options.environment.latency_distribution, options.environment.latency}) {
+  conditions_.capacity = usual_capacity_ = options.environment.capacity;
 }
 
 FaultState::FaultState(std::uint32_t node_count, const LatencyModel& usual_latency)

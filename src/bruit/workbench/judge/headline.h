@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/check/validity.h"
+#include "bruit/checkers/validity.h"
 #include "bruit/workbench/judge/results.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::workbench {
 

@@ -1,8 +1,8 @@
 // The one judge of a run: a pure function from its evidence and a policy to its verdict.
 //
 // The policy consists of flags of `bruit test`. `bruit hunt` has no rule of its own for one run. It
-// passes flags and prints the same flags, so its command gives its verdict. Simulations have
-// the same judge.
+// prints the flags of the policy that it has chosen, so its command gives its verdict. Simulations
+// have the same judge.
 #pragma once
 
 #include <functional>
@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "bruit/checkers/history/speakers.h"
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/judge/results.h"
 #include "bruit/workbench/record/verdict.h"
@@ -40,7 +41,9 @@ struct Policy {
 };
 
 // Without `is_complete`, because the built-in strategies have their invariants instead.
-Policy policy_of(const TestOptions& options);
+Policy policy_of(const PolicyOptions& options);
+
+inline Speakers speakers_of(const LoadOptions& load) { return {cluster_of(load), load.nodes}; }
 
 struct ApplicationEvidence;
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/basics/excerpt.h"
 
 namespace bruit::workbench {
 namespace {
@@ -108,13 +108,6 @@ std::string format_date(Date date) {
   return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}Z", static_cast<int>(day.year()),
                      static_cast<unsigned>(day.month()), static_cast<unsigned>(day.day()),
                      time.hours().count(), time.minutes().count(), time.seconds().count());
-}
-
-std::vector<std::string> without_date_flag(std::vector<std::string> words) {
-  for (auto flag = words.begin(); (flag = std::find(flag, words.end(), "--date")) != words.end();) {
-    flag = words.erase(flag, flag + std::min<std::ptrdiff_t>(2, words.end() - flag));
-  }
-  return words;
 }
 
 }  // namespace bruit::workbench

@@ -5,17 +5,19 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <sstream>
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/basics/phrases.h"
+#include "bruit/basics/phrases.h"
+#include "bruit/core/fnv.h"
 #include "bruit/workbench/judge/application_rules.h"
 #include "bruit/workbench/judge/disk_events.h"
 #include "bruit/workbench/judge/findings.h"
 #include "bruit/workbench/judge/judge.h"
 #include "bruit/workbench/judge/results.h"
 #include "bruit/workbench/record/record_file.h"
-#include "bruit/workbench/report/report.h"
+#include "bruit/workbench/runs/client_observations.h"
 #include "bruit/workbench/runs/jepsen_log.h"
 #include "bruit/workbench/runs/run_tables.h"
 #include "bruit/workbench/runs/server_verdict.h"
@@ -24,10 +26,10 @@ namespace bruit::workbench {
 namespace {
 
 // Which of the lost values no strategy could have saved.
-void find_dead(std::optional<SetFullResult>& values, const Invariants& checker) {
+void find_dead(std::optional<SetFullResult>& values, const Simulated& simulated) {
   if (!values) return;
   std::copy_if(values->lost.begin(), values->lost.end(), std::back_inserter(values->died),
-               [&](ElementId element) { return checker.has_died(element); });
+               simulated.has_died);
 }
 
 class Conclusion {
@@ -57,16 +59,19 @@ class Conclusion {
       run.store_error = error.what();
       if (trace) save_without_trace(run, trace);
     }
+    if (recording_.completes_record) complete_record(run.verdict);
+    run.record = std::move(record_);
   }
 
  private:
   void conclude(TestRun& run, EdnMap extra, const Simulated* simulated) {
     const TestOptions& options = engine_.options();
     CheckerResults checked = check_run(engine_);
-    if (simulated != nullptr) find_dead(checked.workload.set_full, simulated->checker);
+    if (simulated != nullptr) find_dead(checked.workload.set_full, *simulated);
     const std::vector<Finding> conduct = find_conduct(checked);
-    Policy policy = policy_of(options);
-    policy.is_complete = options.complete && (simulated == nullptr || !simulated->runs_strategy);
+    Policy policy = policy_of(options.policy);
+    policy.is_complete =
+        options.policy.complete && (simulated == nullptr || !simulated->runs_strategy);
     if (policy.is_complete) complete_check(engine_, conduct, checked.workload);
     const std::optional<VirtualTimeReport>& virtual_time = run.timing.virtual_time;
     observe(virtual_time);
@@ -75,12 +80,12 @@ class Conclusion {
     evidence.outages = conduct_.outages();
     evidence.is_repeatable = virtual_time && virtual_time->obstacles.empty();
     evidence.observations = observations_;
-    if (simulated != nullptr) evidence.broken_invariants = simulated->invariants.told;
+    if (simulated != nullptr) evidence.broken_invariants = simulated->violations;
     if (sees_all_messages()) {
       evidence.stale_cause = stale_cause_of(engine_, checked, programs_->stale.replies());
     }
     std::optional<ApplicationEvidence> application;
-    if (options.application) {
+    if (options.environment.application) {
       application.emplace(
           ApplicationEvidence{*virtual_time->application, *programs_->fault_story, record_.seen});
       evidence.application = &*application;
@@ -89,7 +94,7 @@ class Conclusion {
     record_.verdict = judge(evidence, policy);
     if (virtual_time && record_.verdict.validity() == Validity::invalid) {
       // A correct program loses unsynced writes too, so these are shown only beside a violation.
-      add_disk_events(virtual_time->disk_events, engine_.options().nodes, record_.verdict);
+      add_disk_events(virtual_time->disk_events, engine_.options().load.nodes, record_.verdict);
     }
     run.verdict = with_story(record_.verdict);
     record_.seen.completed_operations = checked.stats.all.total();
@@ -108,10 +113,12 @@ class Conclusion {
   }
 
   // The observers of programs would miss what nodes tell each other through sockets.
-  bool sees_all_messages() const { return programs_ != nullptr && !engine_.options().sockets; }
+  bool sees_all_messages() const {
+    return programs_ != nullptr && !engine_.options().environment.sockets;
+  }
 
   std::vector<Finding> find_conduct(const CheckerResults& checked) const {
-    if (engine_.options().application) return {};  // It speaks no protocol.
+    if (engine_.options().environment.application) return {};  // It speaks no protocol.
     std::vector<Finding> findings = findings_of(engine_, conduct_);
     if (sees_all_messages() && !engine_.early_end() &&
         checked.stats.validity() == Validity::valid &&
@@ -123,7 +130,7 @@ class Conclusion {
 
   void observe(const std::optional<VirtualTimeReport>& virtual_time) {
     // The output of an application's load is full of tracebacks that faults have rightly caused.
-    if (programs_ != nullptr && !engine_.options().application) {
+    if (programs_ != nullptr && !engine_.options().environment.application) {
       observe_tracebacks(programs_->tracebacks);
       if (auto cause = programs_->growth.finding(engine_)) {
         observations_.push_back(*std::move(cause));
@@ -144,7 +151,7 @@ class Conclusion {
     const auto& early_end = engine_.early_end();
     // The report of a crash quotes the end of that node's log.
     if (!first || (early_end && early_end->node == first->node && tracebacks.count() == 1)) return;
-    const auto& nodes = engine_.options().nodes;
+    const auto& nodes = engine_.options().load.nodes;
     observations_.push_back({.kind = std::string(finding_kinds::traceback),
                              .text = {tracebacks.describe(nodes)},
                              .node = nodes[first->node],
@@ -156,13 +163,13 @@ class Conclusion {
     extra.set("seed", options.seed);
     extra.set(
         "test",
-        Edn::map({{"node-count", options.nodes.size()},
-                  {"rate", options.rate},
-                  {"time-limit", std::chrono::duration<double>(options.time_limit).count()}}));
+        Edn::map({{"node-count", options.load.nodes.size()},
+                  {"rate", options.load.rate},
+                  {"time-limit", std::chrono::duration<double>(options.load.time_limit).count()}}));
     if (!recording_.name.empty()) extra.set("name", recording_.name);
     if (!recording_.challenge.empty()) extra.set("challenge", recording_.challenge);
-    if (has_transactions(options.workload)) {
-      extra.set("consistency-models", options.consistency_models);
+    if (has_transactions(options.load.workload)) {
+      extra.set("consistency-models", options.policy.consistency_models);
     }
   }
 
@@ -170,9 +177,9 @@ class Conclusion {
   void add_sections(EdnMap& extra, const Verdict& verdict, std::span<const Finding> conduct) const {
     const TestOptions& options = engine_.options();
     if (!conduct.empty()) {
-      Edn warnings = to_edn(conduct, options.nodes, options.strict);
+      Edn warnings = to_edn(conduct, options.load.nodes, options.policy.strict);
       if (std::ranges::any_of(conduct, [&](const Finding& each) {
-            return std::ranges::count(options.fails_on, to_string(each.conduct)) > 0;
+            return std::ranges::count(options.policy.fails_on, to_string(each.conduct)) > 0;
           })) {
         warnings.get_if<EdnMap>()->set("valid?", false);
       }
@@ -188,7 +195,7 @@ class Conclusion {
       }
     }
     const Verdict::Finding* const empty_read = verdict.find(finding_kinds::empty_read);
-    if (!options.server.empty() && empty_read != nullptr &&
+    if (!options.environment.server.empty() && empty_read != nullptr &&
         empty_read->severity == Severity::violation) {
       extra.set("servers", Edn::map({{"valid?", false}, {"why", empty_read->text.front()}}));
     }
@@ -221,9 +228,8 @@ class Conclusion {
     return map;
   }
 
-  // Without a failure, the end of a long log is kept.
-  void write_timed_log(const Verdict& verdict) const {
-    if (programs_ == nullptr || programs_->timed_log.empty()) return;
+  // The times around which a long log is kept. Without a failure, its end is kept.
+  std::vector<Time> focus_of(const Verdict& verdict) const {
     std::vector<Time> focus;
     for (const Verdict::Finding& finding : verdict.findings) {
       if (finding.time) focus.push_back(engine_.started_at() + *finding.time);
@@ -231,9 +237,34 @@ class Conclusion {
         focus.push_back(engine_.started_at() + operation.end());
       }
     }
+    return focus;
+  }
+
+  void complete_record(const Verdict& verdict) {
+    const TestOptions& options = engine_.options();
+    if (!options.environment.application) {
+      record_.seen.clients = observe_clients(engine_.history(), options, record_.verdict);
+    } else if (!options.faults.scenario || options.faults.scenario->faults.empty()) {
+      observe_log_lines(verdict, record_.seen.application);
+    }
+  }
+
+  // These are the lines that the run stores, so their number is bounded.
+  void observe_log_lines(const Verdict& verdict, ApplicationObservations& seen) const {
+    if (programs_->timed_log.empty()) return;
+    std::stringstream stored;
+    programs_->timed_log.write(stored, focus_of(verdict));
+    for (const LogLine& line : read_timed_log(stored)) {
+      seen.log_lines.add(line.node, line.text,
+                         {core::fnv1a(std::string_view(line.node)), line.at < seen.setup_length});
+    }
+  }
+
+  void write_timed_log(const Verdict& verdict) const {
+    if (programs_ == nullptr || programs_->timed_log.empty()) return;
     store_.write_file(timed_log_name, [&](std::ostream& out) {
       GzipOutput packed(out);
-      programs_->timed_log.write(packed.stream(), focus);
+      programs_->timed_log.write(packed.stream(), focus_of(verdict));
       packed.finish();
     });
   }
@@ -262,11 +293,11 @@ class Conclusion {
       if (simulated != nullptr) hash = simulated->trace_hash;
       if (run.timing.virtual_time) hash = run.timing.virtual_time->trace_hash;
       trace->finish(passed,
-                    simulated != nullptr ? simulated->invariants.told : std::vector<Violation>(),
+                    simulated != nullptr ? simulated->violations : std::span<const Violation>(),
                     hash);
     }
     write_timed_log(run.verdict);
-    if (recording_.report) run.report = report::write_report(run.folder);
+    if (recording_.write_report) run.report = recording_.write_report(run.folder);
   }
 
   const Engine& engine_;

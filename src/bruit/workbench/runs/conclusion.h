@@ -2,23 +2,24 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
 
+#include "bruit/checkers/history/compressed_output.h"
+#include "bruit/checkers/history/store.h"
 #include "bruit/workbench/engine/engine.h"
-#include "bruit/workbench/history/compressed_output.h"
-#include "bruit/workbench/history/store.h"
 #include "bruit/workbench/judge/fault_story.h"
 #include "bruit/workbench/judge/message_growth.h"
 #include "bruit/workbench/judge/skipped_work.h"
 #include "bruit/workbench/judge/stale_cause.h"
 #include "bruit/workbench/record/test_record.h"
 #include "bruit/workbench/runs/test_run.h"
-#include "bruit/workbench/simulator/invariants/invariants.h"
 #include "bruit/workbench/trace/timed_log.h"
 #include "bruit/workbench/trace/trace_writer.h"
+#include "bruit/workbench/trace/violation.h"
 #include "bruit/workbench/warnings/conduct_log.h"
 #include "bruit/workbench/warnings/programs/tracebacks.h"
 
@@ -49,8 +50,8 @@ class TraceFile {
 
 // What only simulated nodes tell.
 struct Simulated {
-  const Invariants& checker;
-  InvariantReport invariants;
+  std::function<bool(ElementId)> has_died;  // with its only holder, so that no node could save it
+  std::span<const Violation> violations;    // of the invariants
   std::uint64_t trace_hash = 0;
   bool runs_strategy = true;  // as in SimulationOptions
 };
@@ -58,13 +59,13 @@ struct Simulated {
 // What is observed only in tests of programs.
 struct ProgramObservers {
   ProgramObservers(const TestOptions& options, const Store& store, EventLogs& logs)
-      : skipped_work(options, logs),
-        tracebacks(options.nodes.size()),
-        timed_log(options.nodes, store.folder()) {
+      : skipped_work(options.load, logs),
+        tracebacks(options.load.nodes.size()),
+        timed_log(options.load.nodes, store.folder()) {
     logs.add(&stale);
     logs.add(&tracebacks);
     logs.add(&growth);
-    if (options.application) logs.add(&fault_story.emplace(options));
+    if (options.environment.application) logs.add(&fault_story.emplace(options));
   }
 
   SkippedWork skipped_work;

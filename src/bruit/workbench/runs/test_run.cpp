@@ -1,22 +1,18 @@
 #include "bruit/workbench/runs/test_run.h"
 
-#include <fmt/format.h>
 
 #include <chrono>
 #include <memory>
 #include <optional>
 #include <utility>
 
-#include "bruit/workbench/engine/virtual_time.h"
-#include "bruit/workbench/history/store.h"
+#include "bruit/checkers/history/store.h"
 #include "bruit/workbench/options/application.h"
 #include "bruit/workbench/runs/check_control.h"
 #include "bruit/workbench/runs/conclusion.h"
 #include "bruit/workbench/runs/endless_retries.h"
 #include "bruit/workbench/runs/repeat_check.h"
 #include "bruit/workbench/runs/sandboxed_run.h"
-#include "bruit/workbench/simulator/invariants/invariants.h"
-#include "bruit/workbench/simulator/time_needed.h"
 #include "bruit/workbench/trace/fate_log.h"
 #include "bruit/workbench/trace/packet_printer.h"
 #include "bruit/workbench/trace/trace_hash.h"
@@ -25,23 +21,8 @@
 namespace bruit::workbench {
 namespace {
 
-// Nothing if no flag asks for it.
-std::unique_ptr<EventLog> packet_printer(const TestOptions& options) {
-  if (!options.log_net_send && !options.log_net_recv) return nullptr;
-  return std::make_unique<PacketPrinter>(options);
-}
-
-std::vector<std::string> texts_of(const InvariantReport& report) {
-  std::vector<std::string> texts;
-  texts.reserve(report.told.size());
-  for (const Violation& violation : report.told) {
-    texts.push_back(describe(violation));
-  }
-  return texts;
-}
-
 // {"gossip" {:sent 24 :cut 2}, ..}
-Edn to_edn(const MessageFates& fates) {
+Edn edn_of_fates(const MessageFates& fates) {
   EdnMap types;
   for (const auto& [type, count] : fates) {
     EdnMap counts;
@@ -54,19 +35,10 @@ Edn to_edn(const MessageFates& fates) {
   return types;
 }
 
-Edn to_edn(const LinkEffects& effects) {
+Edn edn_of_effects(const LinkEffects& effects) {
   EdnMap counts;
   for (const auto& [name, count] : LinkEffects::fields()) counts.set(name, effects.*count);
   return counts;
-}
-
-Edn to_edn(const InvariantReport& report) {
-  EdnVector told;
-  for (std::string& text : texts_of(report)) told.items.push_back(std::move(text));
-  return Edn::map({{"valid?", report.total() == 0},
-                   {"count", report.total()},
-                   {"gaps", report.gaps},
-                   {"violations", Edn(std::move(told))}});
 }
 
 }  // namespace
@@ -76,8 +48,8 @@ TestRun run_test(const TestOptions& options, const Program& program,
                  const std::function<void(const Progress&)>& on_progress,
                  const std::atomic<bool>* stop, const Recording& recording) {
   const Store store =
-      Store::create(root, to_string(options.workload), std::chrono::system_clock::now());
-  const auto printer = packet_printer(options);
+      Store::create(root, to_string(options.load.workload), std::chrono::system_clock::now());
+  const auto printer = make_packet_printer(options);
   ConductLog conduct(options);
   EventLogs logs;
   Engine engine(options, &logs);
@@ -85,7 +57,7 @@ TestRun run_test(const TestOptions& options, const Program& program,
   if (recording.trace) logs.add(trace.emplace(store, engine.options()).log());
   logs.add(printer.get());
   logs.add(&conduct);
-  FateLog fates(options.nodes.size());
+  FateLog fates(options.load.nodes.size());
   logs.add(&fates);
   ProgramObservers observers(options, store, logs);
   if (recording.trace) logs.add(&observers.timed_log);
@@ -94,18 +66,19 @@ TestRun run_test(const TestOptions& options, const Program& program,
   EndlessRetries retries(engine);
   logs.add(&retries);
   TraceHash hash;
-  if (options.virtual_time) logs.add(&hash);
+  if (options.environment.virtual_time) logs.add(&hash);
   std::optional<RepeatCheck> repeat;
-  if (options.check_repeat) logs.add(&repeat.emplace(options, store.folder()));
+  if (options.environment.check_repeat) logs.add(&repeat.emplace(options, store.folder()));
   TestRun run;
-  const auto run_nodes = options.virtual_time ? run_sandboxes : run_processes;
+  const auto run_nodes = options.environment.virtual_time ? run_sandboxes : run_processes;
   run.timing = run_nodes(engine, conduct, program, store.folder() / "node-logs", on_progress, stop);
   Observed observed{.engine = engine, .conduct = conduct, .programs = &observers};
   observed.endless_retries = retries.finding();
   EdnMap extra;
-  extra.set("program", options.application ? options.application->file : program.command());
-  if (!options.server.empty()) extra.set("server", options.server);
-  extra.set("virtual-time?", options.virtual_time);
+  extra.set("program", options.environment.application ? options.environment.application->file
+                                                       : program.command());
+  if (!options.environment.server.empty()) extra.set("server", options.environment.server);
+  extra.set("virtual-time?", options.environment.virtual_time);
   if (run.timing.virtual_time) {
     VirtualTimeReport& report = *run.timing.virtual_time;
     report.set_trace_hash(hash.value());
@@ -118,66 +91,24 @@ TestRun run_test(const TestOptions& options, const Program& program,
     }
     report.add_to(extra);
     observed.record = {.seen = std::exchange(report.seen, {}), .repeatability = report.repeatability()};
-    if (options.date) extra.set("date", format_date(*options.date));
+    if (options.environment.date) extra.set("date", format_date(*options.environment.date));
   } else {
     extra.set("repeatable?", false);
   }
   if (Edn times = conduct.answer_times(); times != Edn()) {
     extra.set("answer-times", std::move(times));
   }
-  if (!fates.fates().empty()) extra.set("message-types", to_edn(fates.fates()));
+  if (!fates.fates().empty()) extra.set("message-types", edn_of_fates(fates.fates()));
   Observations& seen = observed.record.seen;
   seen.fates = fates.fates();
   seen.link_effects.add(fates.link_effects());
-  if (!engine.scenario().faults.empty()) extra.set("link-effects", to_edn(seen.link_effects));
+  if (!engine.scenario().faults.empty())
+    extra.set("link-effects", edn_of_effects(seen.link_effects));
   if (run.timing.skipping) {
     run.timing.skipping->add_to(extra);
     seen.waited_for_timers = run.timing.skipping->waited_for_timers();
   }
   conclude_test(run, std::move(observed), std::move(extra), store, recording, trace);
-  return run;
-}
-
-TestRun run_simulated_test(const SimulationOptions& simulation, const std::filesystem::path& root,
-                           const std::function<void(const Progress&)>& on_progress,
-                           const std::atomic<bool>* stop, const Recording& recording) {
-  const TestOptions& options = simulation.test;
-  const Store store =
-      Store::create(root, to_string(options.workload), std::chrono::system_clock::now());
-  const auto printer = packet_printer(options);
-  TraceHash hash;
-  ConductLog conduct(options);
-  EventLogs logs;
-  Engine engine(with_recovery(simulation), &logs);
-  Invariants invariants(options, expectations_of(simulation), engine.scenario());
-  std::optional<TraceFile> trace;
-  if (recording.trace) logs.add(trace.emplace(store, engine.options()).log());
-  logs.add(&hash);
-  logs.add(&invariants);
-  logs.add(&conduct);
-  logs.add(printer.get());
-
-  TestRun run;
-  run.timing.launched = std::chrono::system_clock::now();
-  const auto host = make_watched_host(simulation, engine, invariants);
-  run_virtual(engine, *host, [&] {
-    if (on_progress) on_progress(engine.progress(engine.now()));
-    if (stop != nullptr && *stop) engine.end_early({EarlyEnd::Kind::interrupt, "a signal"});
-  });
-  run.timing.ended = std::chrono::system_clock::now();
-  const Simulated simulated{
-      .checker = invariants,
-      .invariants = invariants.finish(host->statistics(), engine.history().elements, engine.now()),
-      .trace_hash = hash.value(),
-      .runs_strategy = simulation.runs_strategy};
-  EdnMap extra;
-  if (!simulation.host) {
-    extra.set("strategy", std::string(core::to_string(simulation.strategy.kind)));
-  }
-  extra.set("trace-hash", fmt::format("{:016x}", simulated.trace_hash));
-  extra.set("invariants", to_edn(simulated.invariants));
-  conclude_test(run, {.engine = engine, .conduct = conduct, .simulated = &simulated},
-                std::move(extra), store, recording, trace);
   return run;
 }
 

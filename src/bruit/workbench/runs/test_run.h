@@ -1,5 +1,5 @@
-// TestRun: one test, from its options to its results on disk. What `bruit test` and `bruit
-// challenge` do, with node processes in real time or with strategies in virtual time.
+// TestRun: one test, from its options to its results on disk. It is what `bruit test` and `bruit
+// challenge` do with programs.
 #pragma once
 
 #include <atomic>
@@ -9,15 +9,14 @@
 #include <string>
 #include <string_view>
 
+#include "bruit/checkers/history/edn.h"
 #include "bruit/workbench/engine/engine.h"
-#include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/judge/headline.h"
 #include "bruit/workbench/nodes/processes/child_process.h"
-#include "bruit/workbench/options/options.h"
-#include "bruit/workbench/record/verdict.h"
+#include "bruit/workbench/options/test_options.h"
+#include "bruit/workbench/record/test_record.h"
 #include "bruit/workbench/runs/real_time.h"
 #include "bruit/workbench/runs/storm_guard.h"
-#include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench {
 
@@ -31,12 +30,14 @@ struct TestRun {
   std::filesystem::path folder;       // store/<workload>/<time>
   std::optional<std::filesystem::path> report;  // its report.html
   std::string store_error;  // the first file that could not be written, and why; empty: all were
+  TestRecord record;        // complete only if the recording asks for that
 };
 
 // What is kept of a run besides its results and history.
 struct Recording {
   bool trace = true;   // trace.jsonl.gz: every message and event, some 20 bytes for each message
-  bool report = true;  // report.html
+  // If it is set, it writes report.html into the run's directory, and returns that file.
+  std::function<std::filesystem::path(const std::filesystem::path&)> write_report{};
   // The name of a challenge, which goes into the results: its limits stand in the report.
   std::string_view challenge{};
   // What people call the run, for the list of runs; may be empty.
@@ -45,6 +46,8 @@ struct Recording {
   std::string command_line{};
   // If set, a StormGuard watches the programs, and calls this.
   StormGuard::OnStorm on_storm{};
+  // TestRun::record also gets the observations that only a search needs.
+  bool completes_record = false;
 };
 
 // Runs node processes, in virtual time if the options say so, and writes everything below `store`.
@@ -57,12 +60,5 @@ TestRun run_test(const TestOptions& options, const Program& program,
                  const std::filesystem::path& store,
                  const std::function<void(const Progress&)>& on_progress,
                  const std::atomic<bool>* stop, const Recording& recording = {});
-
-// The same in virtual time, with nodes in this process: milliseconds. The results also say what
-// simulation.h checks beyond Maelstrom, and the trace hash. There are no node logs. Ends early, as
-// by an interrupt, once `stop` (may be null) is true.
-TestRun run_simulated_test(const SimulationOptions& options, const std::filesystem::path& store,
-                           const std::function<void(const Progress&)>& on_progress,
-                           const std::atomic<bool>* stop, const Recording& recording = {});
 
 }  // namespace bruit::workbench
