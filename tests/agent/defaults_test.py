@@ -124,7 +124,7 @@ class OtherUsers(AgentTest):
             (self.directory / name).chmod(mode)
             ended = self.cli(*RUN, "--data-dir", "a", "--password-file", "password", check=False)
             self.assertEqual(ended.returncode, 1)
-            self.assertRegex(ended.stderr, f"Run: chmod o-rwx \\S*{name}\n")
+            self.assertRegex(ended.stderr, f"run: chmod o-rwx \\S*{name}\n")
             (self.directory / name).chmod(0o640)
         agent = self.agent("a", "--password-file", "password")
         for name in "key", "password":

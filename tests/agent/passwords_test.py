@@ -48,8 +48,8 @@ class Passwords(AgentTest):
                      "\ufeff\r\none\n\u00a0\n\u200b \ntwo é\n"):
             self.assertIn("Passwords: 2", self.reload(agent, text.encode()))
             self.assertEqual(self.accepted(agent, "one", "two é", "", " ", "\r", "\u00a0", "two"), ["one", "two é"])
-        self.reload(agent, b"# the only line\n")
-        self.assertEqual(self.accepted(agent, "# the only line"), ["# the only line"])
+        self.reload(agent, b"#the-only-line\n")
+        self.assertEqual(self.accepted(agent, "#the-only-line"), ["#the-only-line"])
 
     def test_a_comment_is_no_password(self) -> None:
         self.write_secret("password", "#leaked\nold\n")
@@ -63,7 +63,8 @@ class Passwords(AgentTest):
         for content, cause in ((b"", "no password"), (b"\xef\xbb\xbf \r\n\n", "no password"),
                                ("hunter2\n".encode("utf-16"), "UTF-8"), (b"hunter2\r\n\r\na\0b", "line 3"),
                                (b"x" * 1025, "line 1"), (b"hunter2\n" * 3000, "right file"),
-                               (b"# since May\n#hunter2\n", "no password")):
+                               (b"# since May\n#hunter2\n", "no password"), (b"# since May\n", "no password"),
+                               (b"caf\xe9\n", "UTF-8")):
             self.assertRegex(self.reload(agent, content), f"keeping the previous password: .*{cause}")
             self.assertEqual(self.accepted(agent, "old", "hunter2", "# since May", ""), ["old"])
         self.assertNotIn("hunter2", agent.log.read_text())

@@ -106,7 +106,7 @@ compose_file() { cd compose && bruit init > /dev/null && status_of bruit test --
 application_finding() { status_of bruit replay application.txt --app app; }
 command_finding() { status_of bruit replay command.txt --app command; }
 strategy_finding() {
-  for each in flood tree; do echo "$each: $(status_of bruit replay strategy.txt --strategy $each)"; done
+  for each in flood tree; do echo "$each: $(status_of bruit replay strategy.txt --strategy "$each")"; done
 }
 finding() { if [[ -d finding ]]; then open_run finding 'read 16'; else status_of bruit replay race.txt --app app; fi; }
 known_failure() { status_of bruit hunt --app app --seed 2 --kinds race --shrink-tests 0 --ignore race.txt; }
@@ -134,21 +134,21 @@ with_agent() (
   cd agent || return
   bruit-agent run --config agent.toml --data-dir "$1" --name "$2" --listen 127.0.0.1:0 --socket s.sock >&2 &
   local pid=$!
-  while_running $pid redis PING
+  while_running "$pid" redis PING
   "${@:4}"
-  kill -s "$3" $pid; wait $pid
+  kill -s "$3" "$pid"; wait "$pid"
 )
 # stream DATABASE NAME: prints its length and the checksum of its entries.
 stream() { echo "$(redis -n "$1" XLEN "$2") $(redis -n "$1" XRANGE "$2" - + | grep -vE '^[0-9]+-[0-9]+$' | cksum)"; }
 contents() {
   bruit-agent status --socket s.sock --json | grep -oE '"id":"[0-9a-f]+"'
   if [[ $version == 0.3.0 ]]; then
-    for topic in bans purges large; do echo "$topic $(stream 0 $topic)"; done
+    for topic in bans purges large; do echo "$topic $(stream 0 "$topic")"; done
     return
   fi
   for db in 0 3 5; do
-    echo "topic in $db: $(stream $db purges)"
-    echo "keys in $db: $(redis -n $db DBSIZE) $(bruit-agent list --socket s.sock --db $db '*' | cksum)"
+    echo "topic in $db: $(stream "$db" purges)"
+    echo "keys in $db: $(redis -n "$db" DBSIZE) $(bruit-agent list --socket s.sock --db "$db" '*' | cksum)"
   done
   echo "lease expires: $(($(redis TTL lease) > 2000000000)); both does not: $(redis TTL both)"
 }
@@ -181,7 +181,7 @@ prices() {
   redis SET price:1 changed
 }
 # Its latest writes are only in the write-ahead log.
-killed_agent() { for start in first second; do with_agent data a KILL prices $start; done; }
+killed_agent() { for start in first second; do with_agent data a KILL prices "$start"; done; }
 
 failed=0
 for expected in expected/*; do

@@ -25,10 +25,10 @@ using Clock = SearchRequest::Time;
 
 std::vector<NamedKinds> named(FaultKind kind) { return {{.kinds = {kind}}}; }
 
-SearchRequest of_application(std::vector<std::string> services) {
+SearchRequest of_application(const std::vector<std::string>& services) {
   Application application{.file = "bruit.toml", .hosts = {{.name = "test", .service = "test"}}};
-  for (std::string& name : services) {
-    application.hosts.push_back({.name = name, .service = std::move(name)});
+  for (const std::string& name : services) {
+    application.hosts.push_back({.name = name, .service = name});
   }
   return {.application = std::make_shared<const Application>(std::move(application))};
 }

@@ -104,7 +104,8 @@ print(len(names), len(set(names)), [name for name in names if not name.startswit
                 self.assertEqual(self.real_files(), before)
 
     def test_a_kill_of_bruit_leaves_no_mount(self):
-        self.write({"s": f"touch own{STAY}"}, check="touch out/began; while true; do sleep 1; done", check_timeout="24h",
+        self.write({"s": f"touch own{STAY}"}, check="touch out/began; while true; do sleep 1; done",
+                   check_timeout="24h",
                    shared=["out"])
         self.run_program("--version")
         mounts = Path("/proc/self/mountinfo").read_text()

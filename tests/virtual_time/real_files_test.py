@@ -226,6 +226,15 @@ class Defaults(RealCase):
                          {"project/report": ["a"], "changed.txt": ["./edited", "./removed"]})
         self.assertEqual((self.directory / "out/old").read_text(), "a\n")
 
+    def test_the_run_keeps_no_real_file_under_a_new_name(self):
+        for name in "moved", "linked", "edited":
+            self.put(name, "mine")
+        self.write_file(services=IDLE, setup="mv moved a; ln linked b || true; sed -i.bak s/mine/other/ edited")
+        self.run_application()
+        kept = self.directory / "store/latest/node-folders/test.written"
+        self.assertEqual([path.name for path in kept.rglob("*") if path.is_file()], ["changed.txt"])
+        self.assertIn("./edited.bak", (kept / "changed.txt").read_text().split())
+
     def test_each_server_has_its_own_files_and_the_run_keeps_them(self):
         snapshot = self.put("dump", "mine")
         self.run_test(*self.server_flags("echo $BRUIT_NODE | tee dump > log", nodes=2))
@@ -272,7 +281,8 @@ class Handover(RealCase):
             with self.subTest(step=step, use=use):
                 self.write_file(setup=step, load="sleep 5", services={"s": f"sleep 3; {use}; sleep 1d"})
                 self.assertRegex(findings_of(self.run_test(status=2), "doubt")["unshared-file"],
-                                 r'(?s)The service s used conf/\S+ after a step had changed it.*volumes = \["files:conf')
+                                 r'(?s)The service s used conf/\S+ after a step had changed it.*'
+                                 r'volumes = \["files:conf')
 
     def test_a_change_that_only_a_restart_meets_makes_a_search_inconclusive(self):
         self.put("conf/old", "mine")

@@ -170,7 +170,8 @@ class Searches(WarmCase):
             self.bruit("replay", run.results["finding"], *flags, status=1)
 
     def test_a_failure_that_needs_a_warm_start_is_no_finding(self):
-        # Only the second test fails. It is the first with a fault and with warm starts, and the third repeats it without.
+        # Only the second test fails. It is the first with a fault and with warm starts, and the third repeats it
+        # without.
         (self.directory / "out").mkdir()
         self.write({"s": HEAVY + STAY}, load="echo >> out/tests", shared=["out"], blind_check="accept",
                    check='test "$(wc -l < out/tests)" != 2')

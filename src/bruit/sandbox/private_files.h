@@ -46,7 +46,8 @@ struct WrittenFile {
   std::string source;  // the path at which the caller can read it
   std::uint64_t size = 0;
   bool is_cache = false;
-  bool is_new = true;  // Neither the machine nor the image has anything at its path.
+  // Neither the machine nor the image has anything at its path, or has it under another name.
+  bool is_new = true;
 };
 
 // One host has used a path that another has written, and private files have kept them apart.

@@ -166,8 +166,8 @@ TEST(FailedTests, DifferInTheGroupsAndTheEntriesThatOnlySomeRunnersPrint) {
   const char* const outputs[] = {
       "▶ {0}\n  ✖ is kept (1ms)\n✖ {0} (2ms)\n✖ failing tests:\n✖ is kept (1ms)\n  Error: lost",
       "# Subtest: {0}\n    # Subtest: is kept\n    not ok 1 - is kept\n      error: 'lost'",
-      "✖ a (1ms)\n  AssertionError [ERR_ASSERTION]: The expression evaluated to a falsy value:\n"
-      "    assert.ok({0})",
+      ("✖ a (1ms)\n  AssertionError [ERR_ASSERTION]: The expression evaluated to a falsy value:\n"
+       "    assert.ok({0})"),
       "--- FAIL: TestA\n    a_test.go:1: begins\n    a_test.go:2: no {0}\n    a_test.go:3: ends",
       "test {0} ... Error: 1\nFAILED\nfailures:\n    {0}\ntest result: FAILED. 0 passed",
       "ERROR test_a.py::test_a[x - {0}] - OSError",

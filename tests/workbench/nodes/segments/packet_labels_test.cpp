@@ -97,6 +97,9 @@ TEST(PacketLabels, HttpHasNoQueryUserOrLongIdentifier) {
   EXPECT_EQ(label_of("/a;key=secret"), "GET /a");
   EXPECT_EQ(label_of("http://me:secret@api/a#secret"), "GET /a");
   EXPECT_EQ(label_of("/hooks/0a1b2c3d4e5f6a7b8c9d/7"), "GET /hooks/.../7");
+  EXPECT_EQ(label_of("/item/tokZQ81madeup77xy"), "GET /item/...");
+  EXPECT_EQ(label_of("/B0/madeUpXkQpLmZrTvBnWcYdHs"), "GET /B0/...");
+  EXPECT_EQ(label_of("/getUserAccountBalance"), "GET /getUserAccountBalance");
 }
 
 TEST(PacketLabels, StatementsHaveNoLiteralsOrComments) {

@@ -34,7 +34,8 @@ void require_private(const std::filesystem::path& file) {
   if (error || !std::filesystem::is_regular_file(file, error)) return;
   if ((mode & (perms::others_read | perms::others_write)) == perms::none) return;
   throw std::runtime_error(fmt::format(
-      "every user can {0} the secret in {1}, which has mode {2:o}. Run: chmod o-rwx {1}",
+      "every user can {0} the secret in {1}, which has mode {2:o}. Give the file to the agent's "
+      "user or group, and run: chmod o-rwx {1}",
       (mode & perms::others_read) != perms::none ? "read" : "replace", file.string(),
       static_cast<unsigned>(mode)));
 }

@@ -66,7 +66,8 @@ struct PasswordLine {
   std::string_view text;
 };
 
-// The only line of a file cannot be meant as a comment, and may be a generated password.
+// The only line of a file may be a generated password that begins with #. If a space follows, it is
+// the comment of a password that was deleted.
 std::vector<PasswordLine> password_lines(std::string_view text) {
   std::vector<PasswordLine> lines;
   for (std::size_t number = 1; !text.empty(); ++number) {
@@ -74,9 +75,8 @@ std::vector<PasswordLine> password_lines(std::string_view text) {
     const std::string_view line = trimmed(without_byte_order_mark(take_password_line(text)));
     if (!looks_blank(line)) lines.push_back({number, line});
   }
-  if (lines.size() > 1) {
-    std::erase_if(lines, [](const PasswordLine& line) { return line.text.starts_with('#'); });
-  }
+  const std::string_view comment = lines.size() > 1 ? "#" : "# ";
+  std::erase_if(lines, [&](const PasswordLine& line) { return line.text.starts_with(comment); });
   return lines;
 }
 
@@ -86,7 +86,8 @@ std::vector<std::string> read_passwords(const std::string& path) {
   const std::string text = read_password_text(path);
   std::vector<std::string> passwords;
   for (const auto& [number, password] : password_lines(text)) {
-    if (password.size() > password_bytes_max || one_line(password) != password) {
+    if (password.size() > password_bytes_max || !is_utf8(password) ||
+        one_line(password) != password) {
       refuse_password_file(
           path, fmt::format("has an invalid line {}. A password is UTF-8 without control "
                             "characters, of at most {} bytes",

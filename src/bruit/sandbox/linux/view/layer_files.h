@@ -28,6 +28,13 @@ inline bool is_whiteout(const struct stat& upper) {
   return S_ISCHR(upper.st_mode) && upper.st_rdev == 0;
 }
 
+// The attribute stays when the file is renamed or linked. Its value may be empty.
+inline bool is_copied_up(const std::string& upper) {
+  constexpr std::array names{"trusted.overlay.origin", "user.overlay.origin"};
+  return std::ranges::any_of(
+      names, [&](const char* name) { return ::lgetxattr(upper.c_str(), name, nullptr, 0) >= 0; });
+}
+
 inline bool hides_lower_directory(const std::string& upper) {
   constexpr std::array names{"trusted.overlay.opaque", "trusted.overlay.redirect",
                              "user.overlay.opaque"};

@@ -248,7 +248,7 @@ void View::add_written_files(const std::string& top, std::vector<WrittenFile>& f
         is_whiteout(file) && !is_new(path) && !S_ISSOCK(status_at(path).st_mode);
     if ((!S_ISREG(file.st_mode) && !is_removed) || !covers(path) || is_mere_copy) continue;
     files.push_back({names_.name_of(path), entry->path(), static_cast<std::uint64_t>(file.st_size),
-                     caches.contain(path), is_new(path)});
+                     caches.contain(path), is_new(path) && !is_copied_up(entry->path())});
   }
 }
 

@@ -79,7 +79,7 @@ std::optional<std::string> View::changed_entry(const std::string& directory) con
   std::set<std::string> names;
   for (const std::filesystem::path& entry : entries) names.insert(entry.filename());
   for (const std::string& name : names) {
-    const std::string path = real + "/" + name;
+    const std::string path = std::string(real).append("/").append(name);
     if (auto changed = changed_file(path)) return changed;
     const bool is_directory = S_ISDIR(status_at(place.path + "/" + name).st_mode);
     if (is_directory == S_ISDIR(status_at(path).st_mode)) continue;

@@ -16,6 +16,16 @@ bool is_of_identifier(char letter) {
          (letter >= 'A' && letter <= 'Z') || letter == '_';
 }
 
+// A path or a key may contain a token. About half of the letters of a random one are capitals,
+// which is far more than a name in camel case has.
+bool may_be_token(std::string_view word) {
+  constexpr std::size_t token_size_min = 16;
+  if (word.size() < token_size_min) return false;
+  const auto capitals = static_cast<std::size_t>(
+      std::ranges::count_if(word, [](char letter) { return letter >= 'A' && letter <= 'Z'; }));
+  return std::ranges::any_of(word, is_label_digit) || 4 * capitals > word.size();
+}
+
 // The size of the front of `text` up to the end of `closing`, or all of it.
 std::size_t size_until(std::string_view text, std::string_view closing, std::size_t from) {
   const std::size_t end = text.find(closing, from);
@@ -81,15 +91,13 @@ std::string label_of_http_request(std::string_view method, std::string_view targ
 }
 
 std::string label_of_name(std::string_view name) {
-  constexpr std::size_t identifier_size_max = 19;
   const auto is_of_token = [](char letter) { return is_of_identifier(letter) || letter == '-'; };
   std::string text;
   for (name = name.substr(0, examined_label_size_max); !name.empty();) {
     const auto size =
         static_cast<std::size_t>(std::ranges::find_if_not(name, is_of_token) - name.begin());
     const std::string_view word = name.substr(0, std::max<std::size_t>(size, 1));
-    const bool is_cut = size > identifier_size_max && std::ranges::any_of(word, is_label_digit);
-    text += is_cut ? "..." : word;
+    text += may_be_token(word) ? "..." : word;
     name.remove_prefix(word.size());
   }
   return as_label(text);
