@@ -6,7 +6,7 @@ import stat
 import subprocess
 from pathlib import Path
 
-from harness import AGENT, PATIENCE, Agent, AgentTest, numbered, wait_for
+from harness import AGENT, PATIENCE, Agent, AgentTest, numbered, stats_in, wait_for
 from restart_window_test import Clock, WindowTest
 
 RUN = ("run", "--key-file", "key", "--listen", "127.0.0.1:0", "--socket", "a.sock")
@@ -111,12 +111,12 @@ class OtherUsers(AgentTest):
         for _ in range(2):
             agent.call("SET", "session", "token")
             self.assertIn(data / "member.journal-wal", list(data.iterdir()))
-            self.assertEqual({mode_of(path) for path in data.iterdir()}, {0o600})
+            self.assertEqual({stat.S_IMODE(file.st_mode) for file in stats_in(data)}, {0o600})
             agent.kill()
             for path in data.iterdir():
                 path.chmod(0o644)
             agent.start()
-        self.assertEqual({mode_of(path) for path in data.iterdir()}, {0o600})
+        self.assertEqual({stat.S_IMODE(file.st_mode) for file in stats_in(data)}, {0o600})
 
     def test_a_secret_that_all_users_can_read_or_replace_is_refused(self) -> None:
         self.write_secret("password", "secret\n")

@@ -2,7 +2,7 @@
 import os
 import time
 
-from harness import AgentTest, lines_of, numbered, metrics, readiness, wait_for
+from harness import AgentTest, lines_of, numbered, metrics, readiness, stats_in, wait_for
 from host import Host
 
 
@@ -71,7 +71,7 @@ class Disks(AgentTest):
         host = Host(self)
         a = self.agent("a", "--metrics-listen", "127.0.0.1:0", environment=host.environment)
         a.call("SET", "first", 1)
-        host.set("disk_bytes", sum(file.stat().st_size for file in (self.directory / "a").iterdir()) + 300_000)
+        host.set("disk_bytes", sum(file.st_size for file in stats_in(self.directory / "a")) + 300_000)
         wait_for(lambda: a.call("SET", os.urandom(8).hex(), "x" * 200_000) != "+OK", "the disk to fill")
         for _ in range(30):  # The agent's own retries are small writes, which succeed.
             self.assertEqual(readiness(a), 503)

@@ -46,6 +46,15 @@ def lines_of(path):
     return path.read_text().splitlines() if path.exists() else []
 
 
+def stats_in(directory):
+    """The status of each file. A temporary file that a running agent renames after the listing is left out."""
+    stats = []
+    for path in directory.iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            stats.append(path.stat())
+    return stats
+
+
 def recipe(page, name):
     """Returns the block of that page of docs/ that has this mark."""
     text = (Path(__file__).parents[2] / "docs" / page).read_text()
