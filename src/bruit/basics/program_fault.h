@@ -45,22 +45,49 @@ struct HostLink {
   friend auto operator<=>(const HostLink&, const HostLink&) = default;
 };
 
+// Two requests that must not overlap are so far apart.
+inline constexpr core::Duration request_gap = std::chrono::milliseconds(300);
+// The load waits at most so long for two racing requests. A server that serves one connection at a
+// time never answers bruit's own while the load keeps its connection open.
+inline constexpr core::Duration race_length_max = std::chrono::minutes(3);
+
 // Strikes one TCP segment with data. The later ones of its connection wait behind it.
 struct StrikeSegment {
-  // The last three send a copy of the load's latest writing HTTP request that has no reply yet.
+  // The middle three send a copy of the load's latest writing HTTP request that has no reply yet.
   enum class Action : std::uint8_t {
     late,
     race,        // The copy is sent meanwhile. Without a delay, both leave at the same instant.
     copy_first,  // The segment waits until `request_gap` after the copy has ended.
-    copy_last    // The copy is sent `request_gap` after the original has ended.
+    copy_last,   // The copy is sent `request_gap` after the original has ended.
+    refuse       // The HTTP request that it begins gets status 503, and never arrives.
   };
-  static constexpr core::Duration request_gap = std::chrono::milliseconds(300);
 
   HostLink link{};
   std::uint32_t number = 1;  // among those that are sent on the link from now on
   Action action = Action::late;
-  core::Duration delay{};  // of the first two actions
+  core::Duration delay{};                  // of the first two actions
+  std::optional<std::uint32_t> replica{};  // that gets the copy, instead of the original's host
   friend bool operator==(const StrikeSegment&, const StrikeSegment&) = default;
+};
+
+// The HTTP request of the load that this segment ends races with the load's next one, which bruit
+// sends ahead of its time. Without `hold` and `is_apart`, both leave at the same instant.
+struct OverlapRequests {
+  // The later request is sent while this segment is delayed.
+  struct Hold {
+    HostLink link{};
+    std::uint32_t number = 1;  // among those that are sent on the link after the earlier request
+    core::Duration delay{};
+    friend bool operator==(const Hold&, const Hold&) = default;
+  };
+
+  HostLink link{};
+  std::uint32_t number = 1;  // as in StrikeSegment
+  std::optional<Hold> hold{};
+  bool is_apart = false;     // The later request is sent `request_gap` after the earlier has ended.
+  bool is_reversed = false;  // With either of these, the load's next request is the earlier one.
+  std::optional<std::uint32_t> replica{};  // that gets the next request, instead of its own host
+  friend bool operator==(const OverlapRequests&, const OverlapRequests&) = default;
 };
 
 // Until all faults end, each TCP segment arrives in several parts.
@@ -76,13 +103,19 @@ struct RepeatLoad {
   bool forgets = false;
   // The rest ends when this sender closes a connection, and its FIN waits for the second load.
   std::optional<HostLink> link{};
+  bool drops = false;  // With `forgets`: the connection loses its packets instead of being reset.
 
   bool is_plain() const { return !forgets && !link; }
   friend bool operator==(const RepeatLoad&, const RepeatLoad&) = default;
 };
 
-using ProgramFault =
-    std::variant<SetPreemption, SyncDisks, StrikeSegment, FragmentSegments, RepeatLoad>;
+// The load of an application runs once more, unless it is still running.
+struct RunLoad {
+  friend bool operator==(const RunLoad&, const RunLoad&) = default;
+};
+
+using ProgramFault = std::variant<SetPreemption, SyncDisks, StrikeSegment, FragmentSegments,
+                                  RepeatLoad, OverlapRequests, RunLoad>;
 
 template <typename Struct, typename Variant = ProgramFault>
 inline constexpr bool is_program_fault = false;

@@ -57,6 +57,8 @@ struct SendPlan {
   std::chrono::nanoseconds delay{};
   bool is_held = false;             // until Segments::release()
   bool is_refused = false;          // It never arrives, and its sender gets a reset, as from a NAT.
+  bool is_swallowed = false;        // It never arrives, although its sender takes it for delivered.
+  bool silences = false;            // From now on, every packet of its connection is lost.
   std::vector<std::size_t> cuts{};  // It arrives in parts that end here; ascending, and within it.
 };
 
@@ -72,6 +74,8 @@ class Segments {
   // These do nothing unless the connection is open.
   virtual void write_client(std::uint64_t connection, std::string_view bytes) = 0;
   virtual void close_client(std::uint64_t connection) = 0;
+  // The client gets these bytes as if its server had sent them, instead of any that are held.
+  virtual void answer(std::uint64_t connection, std::string_view bytes, bool closes) = 0;
 
  protected:
   ~Segments() = default;

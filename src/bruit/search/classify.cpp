@@ -109,6 +109,11 @@ bool is_usual_storm(const Verdict::Finding& finding, const SearchPolicy& policy)
          });
 }
 
+bool is_usual_error(const Verdict::Finding& finding, const SearchPolicy& policy) {
+  return finding.kind == finding_kinds::server_error && finding.severity != Severity::note &&
+         has_key_like(policy.usual_errors, key_of(finding));
+}
+
 IgnoredFailure ignored_failure_of(const Verdict::Finding& finding, const HuntCase& test) {
   IgnoredFailure failure{.kind = finding.kind, .identity = identity_of(key_of(finding))};
   if (!test.is_of_application()) return failure;
@@ -146,8 +151,9 @@ class Classifier {
  public:
   Classifier(TestRecord record, const HuntCase& test, const SearchPolicy& policy)
       : test_(test), policy_(policy), outcome_{.record = std::move(record)} {
-    std::erase_if(outcome_.record.verdict.findings,
-                  [&](const Verdict::Finding& finding) { return is_usual_storm(finding, policy); });
+    std::erase_if(outcome_.record.verdict.findings, [&](const Verdict::Finding& finding) {
+      return is_usual_storm(finding, policy) || is_usual_error(finding, policy);
+    });
   }
 
   TestOutcome run(const std::filesystem::path& folder) && {

@@ -85,6 +85,7 @@ struct SearchPolicy {
   std::vector<std::string> ignored{};  // kinds of violation, and identities of failures
   // Those of the latest pilot. A link that is so busy without faults has no storm.
   std::vector<LinkRate> usual_rates{};
+  FailureKeys usual_errors{};  // The pilots had these replies with a status from 500 up.
 };
 
 // TestOutcome::why of a test that TestJobs::interrupt() has ended.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
@@ -44,7 +45,7 @@ FailureKeys of_kinds(FailureKeys keys, std::initializer_list<std::string_view> k
 FailureKeys of_steps(FailureKeys keys) {
   namespace kinds = finding_kinds;
   return of_kinds(std::move(keys), {kinds::start_timeout, kinds::load_failed, kinds::check_failed,
-                                    kinds::check_repeated, kinds::assertion});
+                                    kinds::check_repeated, kinds::assertion, kinds::server_error});
 }
 
 HuntCase with_only(HuntCase test, Fault fault) {
@@ -108,6 +109,7 @@ void Controls::examine_setup(Trial& trial) {
 void Controls::examine_race(Trial& trial) {
   const Observations& seen = trial.outcome.record.seen;
   const LoadRequest request = seen.segments.race.value().original;
+  const StrikeSegment* const strike = find_fault<StrikeSegment>(trial.test.scenario);
   StrikeSegment apart;
   for (const auto& [packet, number] : numbered_segments(seen.packets)) {
     if (packet->order == request.order) apart = {{packet->from, packet->to}, number};
@@ -116,6 +118,7 @@ void Controls::examine_race(Trial& trial) {
     lacks_verdict_ = true;
     return;
   }
+  if (strike != nullptr) apart.replica = strike->replica;
   for (const auto order : {StrikeSegment::Action::copy_last, StrikeSegment::Action::copy_first}) {
     if (!trial.outcome.has_violation()) return;
     apart.action = order;
@@ -124,6 +127,65 @@ void Controls::examine_race(Trial& trial) {
                        "no race. That request may not be idempotent.",
                        request.label));
   }
+}
+
+// A step that expects the order of the load can fail with other words in each order. The reversed
+// one comes first, because it mostly makes the other needless.
+void Controls::examine_overlap(Trial& trial, OverlapRequests overlap) {
+  const SegmentObservations::Race race = trial.outcome.record.seen.segments.race.value();
+  const std::string both = fmt::format("\"{}\" and \"{}\"", race.original.label, race.other.label);
+  overlap.hold.reset();
+  overlap.is_apart = true;
+  for (const bool is_reversed : {true, false}) {
+    if (!trial.outcome.has_violation()) return;
+    overlap.is_reversed = is_reversed;
+    const HuntCase control = with_only(trial.test, overlap);
+    const TestOutcome* const outcome = outcome_of(control);
+    if (outcome != nullptr &&
+        (!outcome->record.seen.segments.race ||
+         outcome->record.verdict.find(finding_kinds::void_overlap) != nullptr)) {
+      remove(trial, FailureKeys(trial.outcome.failures),
+             fmt::format("No overlap of {} counts, because the load does not go on in the same way "
+                         "if they are sent apart.",
+                         both));
+      return;
+    }
+    FailureKeys innocent = failures_in(control);
+    for (const std::string_view step : {finding_kinds::load_failed, finding_kinds::check_failed}) {
+      if (!of_kinds(innocent, {step}).empty())
+        innocent.merge(of_kinds(trial.outcome.failures, {step}));
+    }
+    const bool hides_check = trial.outcome.has_failure_of_kind(finding_kinds::check_failed) &&
+                             !of_kinds(innocent, {finding_kinds::check_failed}).empty();
+    remove(trial, innocent,
+           hides_check
+               ? fmt::format("The check also fails if {} are sent apart{}, so it cannot show a "
+                             "race of the two. Let it accept both orders.",
+                             both, is_reversed ? " in the other order" : "")
+               : "");
+  }
+}
+
+void Controls::examine_further_loads(Trial& trial) {
+  const auto is_load = [](const TimedFault& timed) { return is_one_of<RunLoad>(timed.fault); };
+  HuntCase only_loads = without_faults(trial.test);
+  std::ranges::copy_if(trial.test.scenario.faults, std::back_inserter(only_loads.scenario.faults),
+                       is_load);
+  FailureKeys innocent = failures_in(only_loads);
+  std::erase_if(innocent,
+                [](const FailureKey& key) { return key.kind == finding_kinds::load_failed; });
+  if (innocent.empty()) return;
+  HuntCase once = trial.test;
+  std::erase_if(once.scenario.faults, is_load);
+  std::optional<TestOutcome> outcome = trials_.run_control(once);
+  const FailureKeys excused = outcome ? FailureKeys() : trial.outcome.failures;
+  if (outcome) trial = {std::move(once), *std::move(outcome), trial.tag};
+  trial.outcome =
+      excuse(std::move(trial.outcome), excused,
+             "The load cannot be repeated: the test also fails if it runs several times "
+             "without any fault. So it did not run during the series of outages, which "
+             "may hide a leak. Let each run of the load use its own data.",
+             trial.test, trials_.policy());
 }
 
 // The second run of a load can fail with other words than the first, or than the check.
@@ -172,7 +234,11 @@ std::optional<Trial> Controls::examine(Trial& trial) {
   if (repeat == nullptr && has_confirmed(trial.outcome.failures)) return std::nullopt;
   lacks_verdict_ = false;
   if (repeat != nullptr) examine_rest(trial, *repeat);
-  if (trial.outcome.record.seen.segments.race) examine_race(trial);
+  if (has_fault<RunLoad>(scenario)) examine_further_loads(trial);
+  if (trial.outcome.record.seen.segments.race) {
+    const OverlapRequests* const overlap = find_fault<OverlapRequests>(scenario);
+    overlap != nullptr ? examine_overlap(trial, *overlap) : examine_race(trial);
+  }
   std::optional<Trial> faultless = examine_without_faults(trial);
   if (scenario.faults.front().precedes_load()) examine_setup(trial);
   if (!lacks_verdict_)

@@ -14,7 +14,8 @@ class Controls {
   explicit Controls(Trials& trials) : trials_(trials) {}
 
   // Removes the violations from the trial that its controls show too. Returns a control that has
-  // failed without any fault, which is then the real finding.
+  // failed without any fault, which is then the real finding. A test whose load cannot be repeated
+  // is replaced by one that runs it once.
   std::optional<Trial> examine(Trial& trial);
 
   // Whether a control has had a verdict, and has not shown these failures.
@@ -31,6 +32,8 @@ class Controls {
   bool remove(Trial& trial, const FailureKeys& innocent, const std::string& note);
   void examine_setup(Trial& trial);
   void examine_race(Trial& trial);
+  void examine_overlap(Trial& trial, OverlapRequests overlap);
+  void examine_further_loads(Trial& trial);
   void examine_rest(Trial& trial, RepeatLoad repeat);
   std::optional<Trial> examine_without_faults(Trial& trial);
 

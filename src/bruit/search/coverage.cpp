@@ -66,11 +66,13 @@ bool serves_other_kind(const HuntCase& test, FaultKind kind) {
 std::array<FaultUse, fault_kind_count> uses_in(const HuntCase& test, const TestOutcome& outcome) {
   std::array<FaultUse, fault_kind_count> uses{};
   FaultState state(test.nodes, LatencyModel{});
+  const bool is_quiet = !test.aims.empty() && test.aims.front().kind == FaultKind::quiet_power_cut;
   for (const TimedFault& timed : test.scenario.faults) {
     const auto* const disk = std::get_if<SetDisk>(&timed.fault);
     const bool has_struck = state.apply(timed.fault, Time{timed.at}) &&
                             (disk == nullptr || !state.nodes()[disk->node].dead);
-    for (const FaultKind kind : kinds_of(timed)) {
+    for (FaultKind kind : kinds_of(timed)) {
+      if (kind == FaultKind::power_cut && is_quiet) kind = FaultKind::quiet_power_cut;
       if (serves_other_kind(test, kind)) continue;
       const std::optional<std::uint64_t> messages =
           messages_met(kind, outcome.record.seen.link_effects);
@@ -226,11 +228,13 @@ void SearchCoverage::add_fault_gaps(const HuntPlan& plan, const HuntProgress& pr
                                progress.with_fault[static_cast<std::size_t>(kind)] == 0 &&
                                has_met_file &&
                                progress.with_idle_fault[static_cast<std::size_t>(kind)] == 0;
-    // The summary says that the load has no request to copy.
-    const bool has_no_request = kind == FaultKind::race && progress.rounds.size > 0 &&
-                                progress.rounds.request_groups == 0 && with_any_fault_ >= tests_min;
+    // The summary says that the load has no request to copy or to refuse.
+    const bool has_no_request = ((kind == FaultKind::race && progress.rounds.request_groups == 0) ||
+                                 (kind == FaultKind::refuse && progress.rounds.call_groups == 0)) &&
+                                progress.rounds.size > 0 && with_any_fault_ >= tests_min;
     // One test tries all that these have to offer, or most of it.
-    const bool is_single = (kind == FaultKind::idle || kind == FaultKind::fragment) &&
+    const bool is_single = (kind == FaultKind::idle || kind == FaultKind::fragment ||
+                            kind == FaultKind::quiet_power_cut) &&
                            with_fault_[static_cast<std::size_t>(kind)] > 0;
     if (plan.allows(kind) && !is_tried(kind) && !has_no_moment && !has_no_request && !is_single) {
       gaps.push_back(describe_gap(kind, plan, progress));

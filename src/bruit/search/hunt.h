@@ -29,6 +29,7 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/search/aims/pilot.h"
 #include "bruit/search/classify.h"
 #include "bruit/search/hunt_plan.h"
 #include "bruit/search/summary/search_summary.h"
@@ -124,6 +125,9 @@ struct RoundProgress {
   std::uint64_t size = 0;
   std::uint64_t packet_groups = 0;
   std::uint64_t request_groups = 0;  // that a race can copy
+  std::uint64_t call_groups = 0;     // of HTTP requests between services
+  UnracedRequests unraced{};
+  bool has_rival_segments = false;  // as in further_pilots.h
   std::uint64_t disk_calls = 0;  // changes and syncs
   Duration load_length{};
   std::string why_not_repeatable{};

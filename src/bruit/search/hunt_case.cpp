@@ -112,7 +112,9 @@ HuntSize size_of(const HuntCase& test) {
                                                  : static_cast<std::size_t>(drawn),
           .faults = static_cast<std::size_t>(
               std::count_if(test.scenario.faults.begin(), test.scenario.faults.end(),
-                            [](const TimedFault& timed) { return !is_end(timed.fault); }))};
+                            [](const TimedFault& timed) {
+                              return !is_end(timed.fault) && !is_one_of<RunLoad>(timed.fault);
+                            }))};
 }
 
 std::size_t weight_of(const HuntCase& test) { return size_of(test).weight(); }

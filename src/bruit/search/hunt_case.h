@@ -34,7 +34,7 @@ enum class SearchStage : std::uint8_t {
   blind,  // of the check without services
   control,  // controls.h
   opening,
-  races,  // late segments, copied requests and rests
+  races,  // late segments, racing requests and rests
   aimed,
   setup,
   again

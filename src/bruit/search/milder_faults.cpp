@@ -77,10 +77,39 @@ std::vector<HuntCase> bisect(HuntCase test, std::span<const HuntCase> tried, Dur
   return {std::move(test)};
 }
 
+// Zero unless the test is a series of outages.
+std::size_t length_of_series(const HuntCase& test) {
+  if (test.aims.empty() || test.aims.front().site.place != StrikePlace::series) return 0;
+  return static_cast<std::size_t>(
+      std::ranges::count_if(test.scenario.faults, is_one_of<Kill>, &TimedFault::fault));
+}
+
 }  // namespace
+
+std::vector<HuntCase> with_shorter_series(const HuntCase& test, std::span<const HuntCase> tried) {
+  const std::size_t failing = length_of_series(test);
+  if (failing == 0) return {};
+  HuntCase unloaded = test;
+  std::erase_if(unloaded.scenario.faults,
+                [](const auto& timed) { return is_one_of<RunLoad>(timed.fault); });
+  std::size_t passing = 0;
+  for (const HuntCase& each : tried) {
+    const std::size_t length = length_of_series(each);
+    if (length < failing) passing = std::max(passing, length);
+  }
+  if (failing - passing < 2) return {std::move(unloaded)};
+  HuntCase shorter = test;
+  std::size_t kills = 0;
+  std::erase_if(shorter.scenario.faults, [&](const TimedFault& timed) {
+    if (is_one_of<Kill>(timed.fault)) ++kills;
+    return kills > (passing + failing) / 2;
+  });
+  return {std::move(shorter)};
+}
 
 // A correct program may refuse to work after a disk error, so that error keeps its power cut.
 std::vector<HuntCase> with_milder_faults(const HuntCase& test) {
+  if (length_of_series(test) > 1) return {};  // Its outages are all alike.
   const std::vector<FaultWithEnd> pairs = pair_faults(test.scenario.faults);
   std::vector<HuntCase> cases;
   const auto add = [&](HuntCase milder) {

@@ -12,6 +12,10 @@ namespace bruit::workbench {
 // `test` without one of its several faults, and then with faults that end sooner.
 std::vector<HuntCase> with_milder_faults(const HuntCase& test);
 
+// For a series of outages: `test` without its further loads, and the next step of a bisection for
+// the fewest outages with which it fails. `tried` is as below.
+std::vector<HuntCase> with_shorter_series(const HuntCase& test, std::span<const HuntCase> tried);
+
 // The next step of a bisection for the earliest check with which the test fails, or nothing.
 // `tried` has the earlier steps, of which those with an earlier check than `test` have passed.
 std::vector<HuntCase> with_earlier_check(const HuntCase& test, std::span<const HuntCase> tried);

@@ -49,6 +49,7 @@ std::span<const HuntShrinker::Pass> HuntShrinker::passes() {
   static constexpr auto table = std::to_array<Pass>({
       {"cut_off", Mode::once, is_listed, &HuntShrinker::cut_off},
       {"earlier_crash", Mode::once_in_turn, is_listed, &HuntShrinker::earlier_crash},
+      {"shorter_series", Mode::in_turn, is_aimed, &HuntShrinker::shorter_series},
       {"milder_faults", Mode::in_turn, is_aimed, &HuntShrinker::milder_faults},
       {"earlier_check", Mode::in_turn, always, &HuntShrinker::earlier_check},
       {"shorter_delay", Mode::in_turn, always, &HuntShrinker::shorter_delay},
@@ -152,6 +153,10 @@ HuntShrinker::Tests HuntShrinker::cut_off() {
 
 HuntShrinker::Tests HuntShrinker::earlier_crash() {
   return with_earlier_crash(best_, found_.outcome.record.seen.disks.syncs);
+}
+
+HuntShrinker::Tests HuntShrinker::shorter_series() {
+  return with_shorter_series(best_, tried_alone_);
 }
 
 HuntShrinker::Tests HuntShrinker::milder_faults() { return with_milder_faults(best_); }

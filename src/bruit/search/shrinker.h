@@ -33,6 +33,7 @@ class HuntShrinker {
   // Each of these proposes the candidates of one pass.
   Tests cut_off();
   Tests earlier_crash();
+  Tests shorter_series();
   Tests milder_faults();
   Tests earlier_check();
   Tests shorter_delay();

@@ -211,6 +211,44 @@ PlannedTests plan_rests(SearchState& state) {
   });
 }
 
+PlannedTests plan_pairs(SearchState& state) {
+  return aim_at(state,
+                [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::pair; });
+}
+
+PlannedTests plan_refusals(SearchState& state) {
+  return aim_at(state,
+                [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::call; });
+}
+
+PlannedTests plan_quiet_cuts(SearchState& state) {
+  return aim_at(state,
+                [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::quiet; });
+}
+
+PlannedTests plan_series(SearchState& state) {
+  return aim_at(
+      state, [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::series; });
+}
+
+// They count as tests of their stage, because no other stage waits for them.
+PlannedTests plan_further_pilots(SearchState& state) {
+  constexpr std::uint64_t first_number = std::uint64_t{1} << 32U;  // above those of the rounds
+  std::vector<HuntCase> tests;
+  for (std::uint64_t i = 0;
+       i < FurtherPilots::pilots_per_round && further_late_tests_max(state) > 0; ++i) {
+    tests.push_back(state.subject->draw_pilot(first_number +
+                                              state.round * FurtherPilots::pilots_per_round + i));
+    tests.back().stage = SearchStage::races;
+  }
+  return planned(std::move(tests));
+}
+
+PlannedTests plan_further_late_segments(SearchState& state) {
+  return planned(
+      state.further_pilots.take_tests(*state.subject, further_late_tests_max(state), state.random));
+}
+
 bool is_at_call(StrikePlace place, const StrikeMoment& /*moment*/) {
   return place == StrikePlace::sync || place == StrikePlace::change;
 }
@@ -314,8 +352,14 @@ constexpr auto stage_table = std::to_array<StageRow>({
     {SearchStage::aimed, Awaits::pilots, has_strikes, plan_uniform, Lane::packets},
     {SearchStage::aimed, Awaits::pilots, has_strikes, plan_requests, Lane::packets},
     {SearchStage::setup, Awaits::pilots, has_strikes, plan_setup, Lane::setup},
+    {SearchStage::races, Awaits::pilots, has_strikes, plan_pairs, Lane::pair},
+    {SearchStage::races, Awaits::pilots, has_strikes, plan_further_pilots, Lane::late},
+    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_refusals, Lane::refusal},
+    {SearchStage::opening, Awaits::pilots, has_strikes, plan_quiet_cuts, Lane::rest},
+    {SearchStage::opening, Awaits::pilots, has_strikes, plan_series, Lane::rest},
     {SearchStage::random, Awaits::nothing, is_filled, plan_random, Lane::last},
     {SearchStage::again, Awaits::all, has_pilots, plan_second_faults, Lane::last},
+    {SearchStage::races, Awaits::nothing, has_strikes, plan_further_late_segments, Lane::last},
 });
 
 }  // namespace
@@ -334,7 +378,13 @@ void SearchState::observe_pilot(const HuntCase& test, const TestOutcome& outcome
   pilot = std::move(surveyed);
   hosts = pilot->repeated_by(test);
   second_faults.observe_pilot(*pilot, outcome.record.seen);
-  if (!shape.is_exhaustive) corpus.add(plan, *pilot, random);
+  if (shape.is_exhaustive) return further_pilots.begin_round(*pilot, outcome.record.seen);
+  corpus.add(plan, *pilot, random);
+}
+
+void SearchState::observe_further_pilot(const HuntCase& test, const TestOutcome& outcome) {
+  if (outcome.kind != TestOutcome::Kind::passed) return;
+  further_pilots.observe(subject->survey(test, outcome.record.seen), outcome.record.seen);
 }
 
 // A second fault after an aged pilot would cost as much as many other tests.
@@ -378,6 +428,14 @@ std::size_t second_faults_max(const SearchState& state) {
   if (state.shape.second_faults) return *state.shape.second_faults;
   if (state.struck.empty()) return 0;
   return std::max(count_min, count_of_outages(state) / first_faults_for_each);
+}
+
+std::size_t further_late_tests_max(const SearchState& state) {
+  constexpr std::size_t count_min = 24;
+  constexpr std::size_t other_tests_for_each = 8;
+  const bool is_useful = state.shape.is_exhaustive && state.plan.allows(FaultKind::late) &&
+                         state.pilot && has_rival_segments(*state.pilot);
+  return is_useful ? std::max(count_min, state.struck.size() / other_tests_for_each) : 0;
 }
 
 }  // namespace bruit::workbench

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "bruit/search/aims/aimed_tests.h"
+#include "bruit/search/aims/further_pilots.h"
 #include "bruit/search/aims/second_faults.h"
 
 namespace bruit::workbench {
@@ -21,6 +22,7 @@ struct SearchState {
 
   // Call these with the outcomes in their order.
   void observe_pilot(const HuntCase& test, const TestOutcome& outcome);
+  void observe_further_pilot(const HuntCase& test, const TestOutcome& outcome);
   void observe_strike(const HuntCase& test, const TestOutcome& outcome);
   void begin_next_round();
 
@@ -31,6 +33,7 @@ struct SearchState {
   Corpus corpus;
   StruckMoments moments;
   SecondFaults second_faults;
+  FurtherPilots further_pilots;
   std::optional<Pilot> hosts;  // of the latest pilot that has passed, without its moments
 
   std::uint64_t round = 0;
@@ -49,7 +52,19 @@ using PlannedTest = std::function<HuntCase()>;
 struct StageRow {
   enum class Awaits : std::uint8_t { nothing, pilots, all };
   // With RoundShape::Order::lanes, those between the first and the last take turns.
-  enum class Lane : std::uint8_t { first, late, race, rest, opening, packets, disks, setup, last };
+  enum class Lane : std::uint8_t {
+    first,
+    late,
+    race,
+    pair,
+    rest,
+    refusal,
+    opening,
+    packets,
+    disks,
+    setup,
+    last
+  };
 
   SearchStage stage;
   Awaits awaits;  // the outcomes of the round that `plan` needs
@@ -66,7 +81,8 @@ std::span<const StageRow> stage_rows();
 // `position` counts the earlier tests of the round in the same lane.
 std::size_t turn_of(const SearchState& state, const StageRow& row, const PlannedTest& test,
                     std::size_t position);
-// The most that the last stage of this round can have, once the others are planned.
+// The most that the last two rows of this round can have, once the others are planned.
 std::size_t second_faults_max(const SearchState& state);
+std::size_t further_late_tests_max(const SearchState& state);
 
 }  // namespace bruit::workbench

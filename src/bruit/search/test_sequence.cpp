@@ -103,6 +103,8 @@ void TestSequence::note_outcome(const HuntCase& test, const TestOutcome& outcome
     note_pilot(test, outcome, progress.rounds);
   } else if (!test.aims.empty()) {
     state_.observe_strike(test, outcome);
+  } else if (test.stage == SearchStage::races) {
+    state_.observe_further_pilot(test, outcome);
   }
   plan_round();
   if (is_pilot(test.stage) && state_.round == 0) {
@@ -121,9 +123,12 @@ void TestSequence::note_pilot(const HuntCase& pilot, const TestOutcome& outcome,
   progress.has_omitted_packets = outcome.record.seen.has_omitted_packets;
   progress.files = outcome.record.seen.application.files.project;
   if (!state_.pilot) return;
+  progress.unraced = state_.pilot->unraced;
+  progress.has_rival_segments = has_rival_segments(*state_.pilot);
   for (const auto& [site, moments] : state_.pilot->moments) {
     if (site.place == StrikePlace::packet) ++progress.packet_groups;
     if (site.place == StrikePlace::request) ++progress.request_groups;
+    if (site.place == StrikePlace::call) ++progress.call_groups;
     if (site.place == StrikePlace::change || site.place == StrikePlace::sync)
       progress.disk_calls += moments.size();
   }
@@ -134,6 +139,8 @@ void TestSequence::note_reach(RoundProgress& progress) const {
       {{StrikePlace::packet, "packets"},
        {StrikePlace::segment, "segments that could be late"},
        {StrikePlace::request, "moments for a race"},
+       {StrikePlace::pair, "moments for an overlap"},
+       {StrikePlace::call, "requests that could be refused"},
        {StrikePlace::change, "changes of files"},
        {StrikePlace::sync, "syncs"},
        {StrikePlace::setup, "moments of `setup`"}});
@@ -146,7 +153,7 @@ void TestSequence::note_reach(RoundProgress& progress) const {
   if (struck > 0) progress.reach.push_back({"moments for a second fault", struck, all});
 }
 
-// Until the other stages have ended, the last one counts with as many tests as it may have.
+// Until the other stages have ended, the last two rows count with as many tests as they may have.
 void TestSequence::note_plans(HuntProgress& progress) {
   const bool is_planned = next_row_ == stage_rows().size();
   progress.rounds.finished = state_.round + (is_planned && slots_.empty() ? 1 : 0);
@@ -156,6 +163,7 @@ void TestSequence::note_plans(HuntProgress& progress) {
   std::array planned = first_planned_;
   if (state_.round == 0 && !is_planned) {
     planned.at(index_of(SearchStage::again)) = second_faults_max(state_);
+    planned.at(index_of(SearchStage::races)) += further_late_tests_max(state_);
   }
   planned.at(index_of(SearchStage::blind)) = 0;  // It counts as no test of the search.
   for (std::size_t i = 0; i < planned.size(); ++i) progress.stages.at(i).planned = planned.at(i);

@@ -61,6 +61,15 @@ void Trials::note_files(const TestRecord& record) {
   shared_files_.insert(shared.begin(), shared.end());
 }
 
+void Trials::note_usual(const Trial& trial) {
+  const TestRecord& record = trial.outcome.record;
+  if (is_pilot(trial.test.stage)) policy_.usual_rates = record.seen.application.rates;
+  if (!trial.test.scenario.faults.empty()) return;
+  for (const Verdict::Finding& finding : record.verdict.findings) {
+    if (finding.kind == finding_kinds::server_error) policy_.usual_errors.insert(key_of(finding));
+  }
+}
+
 std::optional<Trial> Trials::take_ready() {
   std::erase_if(entries_, [](const Entry& entry) { return entry.is_control && entry.has_ended; });
   bool must_wait = false;
@@ -69,8 +78,7 @@ std::optional<Trial> Trials::take_ready() {
       Trial trial = std::move(entry->trial);
       entries_.erase(entry);
       note_files(trial.outcome.record);
-      if (is_pilot(trial.test.stage))
-        policy_.usual_rates = trial.outcome.record.seen.application.rates;
+      note_usual(trial);
       return trial;
     }
     must_wait = must_wait || (is_ordered_ && !entry->trial.is_beside);

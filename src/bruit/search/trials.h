@@ -99,6 +99,7 @@ class Trials {
   void receive(TestJobs::Done done);
   std::optional<Trial> take_ready();
   void note_files(const TestRecord& record);
+  void note_usual(const Trial& trial);
   void note_time();
 
   const HuntLimits& limits_;

@@ -22,6 +22,11 @@ inline constexpr Duration long_outage = std::chrono::seconds(30);
 // It outlasts the idle timeouts of most servers, proxies and NATs.
 inline constexpr Duration long_rest = std::chrono::seconds(400);
 
+// By then, a store that syncs once per second has done so.
+inline constexpr Duration quiet_time = std::chrono::seconds(5);
+// More than most pools have places.
+inline constexpr std::size_t outages_in_series = 12;
+
 // strike.cpp has a row for each.
 enum class StrikePlace : std::uint8_t {
   reply,        // just after a node has acknowledged a change to a client
@@ -42,7 +47,11 @@ enum class StrikePlace : std::uint8_t {
   twice,
   segment,  // one that is sent during the load
   request,  // a writing one of the load, or a call that it causes
+  pair,     // of neighbouring requests of the load
+  call,     // an HTTP request of one service to another
   rest,     // between two runs of the load
+  quiet,    // some seconds after the load
+  series,   // of outages after the load, during each of which it runs again
   setup,
   again,  // in a run that has already had a fault (second_faults.h)
 };

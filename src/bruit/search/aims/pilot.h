@@ -35,11 +35,23 @@ struct StrikeMoment {
   std::uint64_t blocks = 0;          // that this call needs
   // What this change, or the host's previous one, does to existing data.
   ChangeRecord::Loss loss = ChangeRecord::Loss::none;
-  std::uint32_t segment = 0;      // its number on the link from its host to its peer
-  int promise = 0;                // The higher, the sooner a round strikes it.
-  bool forgets = false;           // as RepeatLoad::forgets
+  std::uint32_t segment = 0;  // its number on the link from its host to its peer
+  int promise = 0;            // The higher, the sooner a round strikes it.
+  bool forgets = false;       // These two are as in RepeatLoad.
+  bool drops = false;
+  bool is_reversed = false;  // These two are as in OverlapRequests.
+  std::optional<OverlapRequests::Hold> hold{};
+  std::optional<std::uint32_t> replica{};  // another one, which can get a racing request instead
   bool is_unlike_others = false;  // Its group has taken the calls that no other had room for.
   std::uint32_t variant = 0;      // as variant_count() in strike.h describes it
+};
+
+// The requests of a load that no race of a round has.
+struct UnracedRequests {
+  std::vector<std::string> too_large{};  // their labels
+  std::uint64_t kinds = 0;               // beyond the limit of a round
+  std::uint64_t pairs = 0;               // likewise
+  std::uint64_t dependent_pairs = 0;     // whose second request needs the reply to the first
 };
 
 struct Pilot {
@@ -51,6 +63,7 @@ struct Pilot {
   bool is_command = false;
   std::map<Site, std::vector<StrikeMoment>> moments{};  // each by time, and not empty
   std::vector<std::string> ranked_services{};  // The one that the others call most comes first.
+  UnracedRequests unraced{};
 
   // `service` may be `all_services`.
   std::vector<std::uint32_t> hosts_of(std::string_view service) const;

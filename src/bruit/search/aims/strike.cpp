@@ -44,7 +44,11 @@ constexpr auto place_rows = std::to_array<PlaceRow>({
     {.name = "twice", .second_crash = SecondCrash::always},
     {.name = "segment"},
     {.name = "request"},
+    {.name = "pair"},
+    {.name = "call"},
     {.name = "rest"},
+    {.name = "quiet"},
+    {.name = "series"},
     {.name = "setup"},
     {.name = "again"},
 });
@@ -52,6 +56,14 @@ static_assert(place_rows.size() == static_cast<std::size_t>(StrikePlace::again) 
 
 const PlaceRow& row_of_place(StrikePlace place) {
   return place_rows.at(static_cast<std::size_t>(place));
+}
+
+// A warm start needs the same time as an earlier test had, so the restarts of an application share
+// a few times. An outage at most doubles, and grows by at most a second.
+Duration on_restart_grid(Duration time, Duration outage) {
+  const Duration grid =
+      outage < std::chrono::seconds(1) ? short_outages.front() : Duration(std::chrono::seconds(1));
+  return time + (grid - time % grid) % grid;
 }
 
 // The check follows the last line of the schedule, so each fault with a moment has its own end. The
@@ -102,7 +114,9 @@ class Striker {
   void add_faults() {
     switch (shape_of(aim_.kind)) {
       case FaultShape::crash:
-        return crash();
+        return aim_.site.place == StrikePlace::series ? crash_in_series() : crash();
+      case FaultShape::quiet_cut:
+        return take_down({.cuts_power = true}, moment_.hosts, moment_.at, time_unit(plan_));
       case FaultShape::stop:
         recovery_->load_during(moment_.at, moment_.at + time_unit(plan_));
         return take_down(draw_crash(plan_, aim_.kind, random_), moment_.hosts, moment_.at,
@@ -121,8 +135,10 @@ class Striker {
       case FaultShape::whole:
         return disturb_whole_load();
       case FaultShape::segment:
-      case FaultShape::request:
+      case FaultShape::refusal:
         return strike_segment();
+      case FaultShape::request:
+        return aim_.site.place == StrikePlace::pair ? overlap() : strike_segment();
       case FaultShape::rest:
         return rest();
     }
@@ -135,9 +151,14 @@ class Striker {
   }
 
   void take_down(Kill kill, const std::vector<std::uint32_t>& hosts, Duration at, Duration length) {
+    Duration back = at + length;
+    if (test_.is_of_application() && !pilot_.is_command) {
+      const Duration origin = at < Duration::zero() ? setup_origin : Duration();
+      back = origin + on_restart_grid(back - origin, length);
+    }
     for (const std::uint32_t each : hosts) {
       kill.node = each;
-      add(kill, Restart{each}, at, at + length);
+      add(kill, Restart{each}, at, back);
     }
   }
 
@@ -172,6 +193,18 @@ class Striker {
     take_down(first, hosts, at, draw_outage());
     if (!draw_second_crash()) return;
     take_down(second, hosts, recovery_->load_after_crash(end_), time_unit(plan_));
+  }
+
+  // Each failed call may use up something. A load between the outages would have none.
+  void crash_in_series() {
+    constexpr Duration outage = short_outages.back();
+    const Duration period =
+        outage + quiet_time + std::chrono::ceil<std::chrono::seconds>(pilot_.load_length);
+    Duration at = std::chrono::ceil<std::chrono::seconds>(moment_.at);
+    for (std::size_t count = 0; count < outages_in_series; ++count, at += period) {
+      take_down({}, moment_.hosts, at, outage);
+      test_.scenario.faults.push_back({at, RunLoad{}});
+    }
   }
 
   // The shortest fault meets only one call, after which the program goes on as if nothing had
@@ -235,14 +268,32 @@ class Striker {
     if (aim_.kind == FaultKind::race) {
       fault.action = StrikeSegment::Action::race;
       fault.delay = host() == step_host ? Duration() : usual_segment_delay;
+      fault.replica = replica();
+    } else if (aim_.kind == FaultKind::refuse) {
+      fault = {fault.link, fault.number, StrikeSegment::Action::refuse};
     }
     recovery_->load_during(pilot_.load_length, pilot_.load_length);
     test_.scenario.faults.push_back({{}, fault});
     end_ = std::max(end_, pilot_.load_length);
   }
 
+  std::optional<std::uint32_t> replica() const {
+    return moment_.variant > 0 ? moment_.replica : std::nullopt;
+  }
+
+  // The load must pass, so the hold is no longer than a late segment.
+  void overlap() {
+    OverlapRequests fault{.link = {host(), moment_.peers.front()},
+                          .number = moment_.segment,
+                          .hold = moment_.hold,
+                          .is_reversed = moment_.is_reversed,
+                          .replica = replica()};
+    if (fault.hold) fault.hold->delay = plan_.application->delay_max;
+    test_.scenario.faults.push_back({{}, fault});
+  }
+
   void rest() {
-    RepeatLoad fault{.rest = long_rest, .forgets = moment_.forgets};
+    RepeatLoad fault{.rest = long_rest, .forgets = moment_.forgets, .drops = moment_.drops};
     if (!moment_.peers.empty()) fault.link = {host(), moment_.peers.front()};
     test_.scenario.faults.push_back({{}, fault});
   }
@@ -289,12 +340,17 @@ bool can_crash(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, StrikeP
       return kind == FaultKind::kill || pilot.is_command;
     case StrikePlace::setup:  // A power cut would undo the first start, which few services sync.
       return kind == FaultKind::kill || !plan.syncs_first;
+    case StrikePlace::series:
+      return kind == FaultKind::kill;
     case StrikePlace::whole:
     case StrikePlace::split:
     case StrikePlace::isolate:
     case StrikePlace::segment:
     case StrikePlace::request:
+    case StrikePlace::pair:
+    case StrikePlace::call:
     case StrikePlace::rest:
+    case StrikePlace::quiet:
       return false;
     default:
       return true;
@@ -342,7 +398,11 @@ bool can_strike(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, Strike
     case FaultShape::segment:
       return place == Place::segment;
     case FaultShape::request:
-      return place == Place::request;
+      return is_at({Place::request, Place::pair});
+    case FaultShape::refusal:
+      return place == Place::call;
+    case FaultShape::quiet_cut:
+      return place == Place::quiet;
     case FaultShape::rest:
       return place == Place::rest;
   }
@@ -351,7 +411,7 @@ bool can_strike(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, Strike
 
 std::uint32_t variant_count(FaultKind kind, const StrikeMoment& moment) {
   if (kind == FaultKind::disk_full) return moment.blocks > 1 ? 4 : 2;
-  return is_clock_fault(kind) ? 2 : 1;
+  return is_clock_fault(kind) || moment.replica ? 2 : 1;
 }
 
 HuntCase strike(const SearchSubject& subject, const Pilot& pilot, const Aim& aim,

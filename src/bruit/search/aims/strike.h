@@ -22,7 +22,8 @@ std::optional<StrikePlace> find_place(std::string_view name);
 bool can_strike(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, StrikePlace place,
                 const StrikeMoment& moment);
 // How many forms the fault has there. A clock goes back or ahead. A full disk fails one call or
-// stays full, and in two further forms it cuts a long write short instead of refusing it.
+// stays full, and in two further forms it cuts a long write short instead of refusing it. The
+// second form of a race sends one request to another replica.
 std::uint32_t variant_count(FaultKind kind, const StrikeMoment& moment);
 
 // What the pilot's own schedule has after the moment is left out. A fault of links needs

@@ -19,7 +19,7 @@ namespace {
 // Step 3 has so many seeds that this many would fail at the recorded rate.
 constexpr std::uint32_t expected_failures = 10;
 constexpr std::uint32_t aimed_strikes = 20;
-constexpr std::uint32_t aimed_rests = 3;  // A rest has no moment to miss.
+constexpr std::uint32_t aimed_after_load = 3;  // Such a fault has no moment to miss.
 // A changed program may no longer have the target, so the pilots end after so many without it.
 constexpr std::uint32_t idle_pilots_max = 3;
 // Where step 3 is no evidence, step 4 must be this many times as long as the search that succeeded.
@@ -146,7 +146,10 @@ class Replay {
 
 std::uint32_t original_seed_count(const SavedFinding& finding) {
   if (const std::vector<Aim>& aims = finding.original.aims; !aims.empty()) {
-    return aims.front().kind == FaultKind::idle ? aimed_rests : aimed_strikes;
+    const StrikePlace place = aims.front().site.place;
+    const bool follows_load =
+        place == StrikePlace::rest || place == StrikePlace::quiet || place == StrikePlace::series;
+    return follows_load ? aimed_after_load : aimed_strikes;
   }
   const std::uint32_t fails = finding.original_fails;
   return fails == 0 ? other_seed_count : (expected_failures * other_seed_count + fails - 1) / fails;

@@ -8,6 +8,7 @@
 
 #include "bruit/basics/sort_by.h"
 #include "bruit/search/aims/opening.h"
+#include "bruit/search/aims/request_moments.h"
 #include "bruit/search/aims/segment_moments.h"
 #include "bruit/search/other_seeds.h"
 
@@ -54,6 +55,17 @@ void add_setup_moments(Pilot& pilot, const Observations& seen) {
   for (auto& [service, all] : by_service) {
     sort_by(all, &StrikeMoment::at);
     pilot.moments[{StrikePlace::setup, service}] = std::move(all);
+  }
+}
+
+// They strike the same replica as the opening.
+void add_moments_after_load(Pilot& pilot) {
+  for (const std::string& service : pilot.ranked_services) {
+    const std::vector<std::uint32_t> hosts =
+        pilot.moments.at({StrikePlace::middle, service}).front().hosts;
+    pilot.moments[{StrikePlace::quiet, service}] = {{pilot.load_length + quiet_time, hosts}};
+    pilot.moments[{StrikePlace::series, service}] = {
+        {pilot.load_length + std::chrono::seconds(1), hosts}};
   }
 }
 
@@ -134,6 +146,7 @@ class ApplicationSubject final : public SearchSubject {
     add_request_moments(pilot, seen, names);
     add_rest_moments(pilot, seen, names);
     add_opening_moments(pilot, seen.packets);
+    add_moments_after_load(pilot);
     pilot.services = with_jobs;
     if (application().has_setup_faults) add_setup_moments(pilot, seen);
     return pilot;

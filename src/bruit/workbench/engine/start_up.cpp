@@ -8,6 +8,7 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/maelstrom/json.h"
+#include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/network/client_codec.h"
 #include "bruit/workbench/options/application.h"
 
@@ -26,6 +27,16 @@ Request request_of(Stage stage) {
 
 std::int64_t whole_seconds(Duration time) {
   return std::chrono::duration_cast<std::chrono::seconds>(time).count();
+}
+
+// Since the start of the run.
+Duration end_of_setup_faults(const TestOptions& options) {
+  Duration end{};
+  if (options.faults.scenario == nullptr) return end;
+  for (const TimedFault& timed : options.faults.scenario->faults) {
+    if (timed.precedes_load()) end = timed.at - setup_origin;
+  }
+  return end;
 }
 
 // Whether it is meant as the answer. A client passes over anything else, and waits.
@@ -67,11 +78,14 @@ StartUp::StartUp(const TestOptions& options, const WorkloadRules& rules, EventQu
       log_(log),
       answered_(options.load.nodes.size()) {}
 
-// The hosts of an application end the test themselves if `setup` does not pass in time.
+// The hosts of an application end the test themselves if `setup` does not pass in time. That time
+// begins anew after a crash.
 Duration StartUp::timeout(Stage stage) const {
   if (stage != Stage::init) return client_timeout;
-  if (options_.environment.application)
-    return options_.environment.application->setup.timeout + init_timeout;
+  if (options_.environment.application) {
+    return end_of_setup_faults(options_) + options_.environment.application->setup.timeout +
+           init_timeout;
+  }
   return options_.environment.server.empty() ? init_timeout : server_init_timeout;
 }
 

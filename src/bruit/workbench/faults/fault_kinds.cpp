@@ -275,6 +275,18 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .hosts = Hosts::applications,
      .schedule_version = 8,
      .hunted = {.key = "idle", .shape = Shape::rest}},
+    {.kind = FaultKind::refuse,
+     .name = "refuse",
+     .hosts = Hosts::applications,
+     .needs_peers = true,
+     .schedule_version = 9,
+     .hunted = {.key = "refuse", .effect = MessageEffect::lost, .shape = Shape::refusal}},
+    // Its line is that of `power-cut`.
+    {.kind = FaultKind::quiet_power_cut,
+     .name = "quiet-power-cut",
+     .hosts = Hosts::applications,
+     .group = Group::node,
+     .hunted = {.key = "quiet-power-cut", .shape = Shape::quiet_cut}},
     {.kind = FaultKind::one_way,
      .name = "oneway",
      .synonym = "one-way",
@@ -418,13 +430,14 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .group = Group::node,
      .schedule_version = 2,
      .random = {.as = FaultKind::churn}},
-    // Only schedules have the last three by themselves.
+    // Only schedules have the last four by themselves.
     {.kind = FaultKind::wipe, .name = "wipe", .hosts = Hosts::directories, .group = Group::node},
     {.kind = FaultKind::snapshot,
      .name = "snapshot",
      .hosts = Hosts::members,
      .group = Group::node,
      .schedule_version = 3},
+    {.kind = FaultKind::load, .name = "load", .hosts = Hosts::applications, .schedule_version = 9},
     {.kind = FaultKind::sync,
      .name = "sync",
      .hosts = Hosts::sandbox,
@@ -503,7 +516,10 @@ struct StepOf {
   }
   // It ends the time in which a power cut can undo the earlier writes.
   FaultStep operator()(const SyncDisks&) const { return {FaultKind::sync, Role::end}; }
+  FaultStep operator()(const OverlapRequests&) const { return {FaultKind::race, Role::instant}; }
+  FaultStep operator()(const RunLoad&) const { return {FaultKind::load, Role::instant}; }
   FaultStep operator()(const StrikeSegment& strike) const {
+    if (strike.action == StrikeSegment::Action::refuse) return {FaultKind::refuse, Role::instant};
     return {strike.action == StrikeSegment::Action::late ? FaultKind::late : FaultKind::race,
             Role::instant};
   }

@@ -54,7 +54,9 @@ enum class FaultShape : std::uint8_t {
   clock_step,
   segment,
   request,
-  rest
+  rest,
+  refusal,
+  quiet_cut
 };
 
 // What a row needs to draw one fault.
@@ -149,7 +151,7 @@ bool needs_open_cluster(FaultHosts hosts);
 // Whether a program must run in virtual time to have the kind.
 bool needs_virtual_time(FaultKind kind);
 
-// These kinds are what a healthy network and ordinary users do.
+// These kinds need servers or an application. A search aims each at a place of its own.
 bool needs_sockets(FaultKind kind);
 
 // --- Random faults ---

@@ -304,16 +304,47 @@ class FaultReader {
 
   Fault race(Words words) {
     using Action = StrikeSegment::Action;
-    const bool has_delay = words.size() == 7 && words[5] == "by";
-    const bool has_order =
-        words.size() == 7 && words[5] == "copy" && (words[6] == "first" || words[6] == "last");
-    expect(words.size() == 5 || has_delay || has_order,
-           "race HOST -> HOST segment NUMBER [by DURATION | copy first | copy last]");
+    constexpr std::string_view form =
+        "race HOST -> HOST segment NUMBER [to HOST] [by DURATION | copy first | copy last]";
+    expect(words.size() >= segment_words, form);
     StrikeSegment strike = segment(words);
+    words = words.subspan(segment_words);
+    strike.replica = take_replica(words);
+    const bool has_delay = words.size() == 2 && words[0] == "by";
+    const bool has_order =
+        words.size() == 2 && words[0] == "copy" && (words[1] == "first" || words[1] == "last");
+    expect(words.empty() || has_delay || has_order, form);
     strike.action = !has_order            ? Action::race
-                    : words[6] == "first" ? Action::copy_first
+                    : words[1] == "first" ? Action::copy_first
                                           : Action::copy_last;
-    if (has_delay) strike.delay = latency_duration(words[6]);
+    if (has_delay) strike.delay = latency_duration(words[1]);
+    return strike;
+  }
+
+  Fault overlap(Words words) {
+    constexpr std::string_view form =
+        "overlap HOST -> HOST segment NUMBER [to HOST] [[reversed] apart | [reversed] holding HOST "
+        "-> HOST segment NUMBER by DURATION]";
+    expect(words.size() >= segment_words, form);
+    const StrikeSegment own = segment(words);
+    OverlapRequests fault{.link = own.link, .number = own.number};
+    words = words.subspan(segment_words);
+    fault.replica = take_replica(words);
+    if (words.empty()) return fault;
+    fault.is_reversed = words[0] == "reversed";
+    if (fault.is_reversed) words = words.subspan(1);
+    fault.is_apart = words.size() == 1 && words[0] == "apart";
+    if (fault.is_apart) return fault;
+    expect(words.size() == segment_words + 3 && words[0] == "holding" && words[6] == "by", form);
+    const StrikeSegment held = segment(words.subspan(1));
+    fault.hold = {held.link, held.number, latency_duration(words.back())};
+    return fault;
+  }
+
+  Fault refusal(Words words) {
+    expect(words.size() == segment_words, "refuse HOST -> HOST segment NUMBER");
+    StrikeSegment strike = segment(words);
+    strike.action = StrikeSegment::Action::refuse;
     return strike;
   }
 
@@ -323,10 +354,12 @@ class FaultReader {
   }
 
   Fault idle(Words words) {
-    const bool forgets = words.size() == 2 && words[1] == "forget";
+    const bool drops = words.size() == 2 && words[1] == "drop";
+    const bool forgets = drops || (words.size() == 2 && words[1] == "forget");
     const bool closes = words.size() == 5 && words[1] == "close";
-    expect(words.size() == 1 || forgets || closes, "idle DURATION [forget | close HOST -> HOST]");
-    RepeatLoad repeat{.rest = core::parse_duration(words[0]), .forgets = forgets};
+    expect(words.size() == 1 || forgets || closes,
+           "idle DURATION [forget | drop | close HOST -> HOST]");
+    RepeatLoad repeat{.rest = core::parse_duration(words[0]), .forgets = forgets, .drops = drops};
     if (repeat.rest > application_timeout_max) {
       fail(fmt::format("{} is too long; expected at most {}", words[0],
                        core::format_duration(application_timeout_max)));
@@ -336,6 +369,18 @@ class FaultReader {
   }
 
  private:
+  static constexpr std::size_t segment_words = 5;  // HOST -> HOST segment NUMBER
+
+  std::optional<std::uint32_t> take_replica(Words& words) const {
+    if (words.size() < 2 || words[0] != "to") return std::nullopt;
+    const std::uint32_t host = node(words[1]);
+    if (host == step_host) {
+      fail(fmt::format("{} runs the load; expected the host of a service after `to`", words[1]));
+    }
+    words = words.subspan(2);
+    return host;
+  }
+
   HostLink host_link(Words words) const {
     expect(words[1] == "->", "HOST -> HOST");
     for (const std::string_view name : {words[0], words[2]}) {
@@ -530,6 +575,9 @@ constexpr auto fault_keywords = std::to_array<FaultKeyword>({
     {"race", &FaultReader::race},
     {"fragment", &FaultReader::fragment},
     {"idle", &FaultReader::idle},
+    {"overlap", &FaultReader::overlap},
+    {"refuse", &FaultReader::refusal},
+    {"load", &FaultReader::without_words<RunLoad>},
 });
 
 // Also takes the other name that the table of faults has for a keyword.

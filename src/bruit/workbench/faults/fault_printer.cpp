@@ -136,17 +136,31 @@ class Printer {
     using Action = StrikeSegment::Action;
     std::string line =
         fmt::format("{} {} segment {}", row_of(strike).name, text(strike.link), strike.number);
+    if (strike.action == Action::refuse) return line;
+    if (strike.replica) line += " to " + names_[*strike.replica];
     if (strike.action == Action::copy_first) return line + " copy first";
     if (strike.action == Action::copy_last) return line + " copy last";
     if (strike.action == Action::race && strike.delay == Duration::zero()) return line;
     return line + " by " + core::format_duration(strike.delay);
   }
+  std::string operator()(const OverlapRequests& overlap) const {
+    std::string line = fmt::format("overlap {} segment {}", text(overlap.link), overlap.number);
+    if (overlap.replica) line += " to " + names_[*overlap.replica];
+    if (overlap.is_reversed) line += " reversed";
+    if (overlap.is_apart) return line + " apart";
+    if (!overlap.hold) return line;
+    return fmt::format("{} holding {} segment {} by {}", line, text(overlap.hold->link),
+                       overlap.hold->number, core::format_duration(overlap.hold->delay));
+  }
+  std::string operator()(const RunLoad&) const { return "load"; }
   std::string operator()(const FragmentSegments& fault) const {
     return fault.link ? "fragment " + text(*fault.link) : "fragment";
   }
   std::string operator()(const RepeatLoad& repeat) const {
     return fmt::format("idle {}{}{}", core::format_duration(repeat.rest),
-                       repeat.forgets ? " forget" : "",
+                       repeat.drops     ? " drop"
+                       : repeat.forgets ? " forget"
+                                        : "",
                        repeat.link ? " close " + text(*repeat.link) : "");
   }
 

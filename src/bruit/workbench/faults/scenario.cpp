@@ -33,6 +33,13 @@ struct Fits {
   bool operator()(const RemoveMember& removal) const {
     return removal.node < count && removal.removed < count;
   }
+  bool operator()(const StrikeSegment& strike) const {
+    return all({strike.link.from, strike.link.to, strike.replica.value_or(0)});
+  }
+  bool operator()(const OverlapRequests& overlap) const {
+    const HostLink held = overlap.hold ? overlap.hold->link : overlap.link;
+    return all({overlap.link.from, overlap.link.to, held.from, held.to, overlap.replica.value_or(0)});
+  }
   template <typename OfLink>
     requires requires(const OfLink& fault) { fault.link; }
   bool operator()(const OfLink& fault) const {

@@ -26,7 +26,7 @@
 namespace bruit::workbench {
 
 // A kind of fault, as flags and schedules name it. Each has a row in fault_kinds.cpp. A search
-// draws its kinds in this order, so a new one goes after `idle`.
+// draws its kinds in this order, so a new one goes before `one_way`.
 enum class FaultKind : std::uint8_t {
   loss,
   duplicate,
@@ -51,6 +51,8 @@ enum class FaultKind : std::uint8_t {
   fragment,
   race,
   idle,
+  refuse,
+  quiet_power_cut,
   one_way,
   latency_jump,
   disk,
@@ -72,6 +74,7 @@ enum class FaultKind : std::uint8_t {
   move,
   wipe,
   snapshot,
+  load,
   sync
 };
 inline constexpr std::size_t fault_kind_count = static_cast<std::size_t>(FaultKind::sync) + 1;
@@ -256,7 +259,8 @@ using Fault = std::variant<StartPartition, StopPartition, CutLinks, MendLinks, S
                            SetClockRate, SetDisk, WipeDisk, StallLinks, LoseMessage, DoubleMessage,
                            HoldMessage, ReleaseMessage, Join, Leave, Left, RemoveMember, MoveNode,
                            SetLinkRate, StepClock, Suspend, TakeSnapshot, RestoreBackup,
-                           RevertMemory, CloneDisk, SetPreemption, SyncDisks, SetCapacity, StrikeSegment, FragmentSegments, RepeatLoad>;
+                           RevertMemory, CloneDisk, SetPreemption, SyncDisks, SetCapacity,
+                           StrikeSegment, FragmentSegments, RepeatLoad, OverlapRequests, RunLoad>;
 
 // When `setup` passes depends on the faults that strike it. So a fault before the load of an
 // application has the time `setup_origin` plus its time since the start of the run. Such faults

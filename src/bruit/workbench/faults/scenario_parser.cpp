@@ -137,11 +137,12 @@ class ScenarioParser {
     scenario_.faults.push_back({at, in_line([&] { return read_fault(words, context_); })});
     const Fault& fault = scenario_.faults.back().fault;
     if (row_of(fault).hosts != FaultHosts::applications) return;
-    expect_application(row_of(fault).name);
-    if (at < Duration::zero()) fail(fmt::format("`{}` concerns the load. Remove `setup`", row_of(fault).name));
-    if (!single_kinds_.insert(row_of(fault).kind).second) {
-      fail(fmt::format("`{}` is given twice; a test can have only one", row_of(fault).name));
-    }
+    expect_application(words[0]);
+    if (at < Duration::zero()) fail(fmt::format("`{}` concerns the load. Remove `setup`", words[0]));
+    const FaultKind kind = row_of(fault).kind;
+    if (kind == FaultKind::load || single_kinds_.insert(kind).second) return;
+    fail(fmt::format("{} is given twice; a test can have only one",
+                     kind == FaultKind::race ? "`race` or `overlap`" : fmt::format("`{}`", words[0])));
   }
 
   void expect_application(std::string_view word) const {

@@ -9,6 +9,14 @@
 namespace bruit::workbench {
 namespace {
 
+// These forms are newer than their kinds.
+bool is_of_version_9(const Fault& fault) {
+  const auto* const strike = std::get_if<StrikeSegment>(&fault);
+  const auto* const repeat = std::get_if<RepeatLoad>(&fault);
+  return (strike != nullptr && strike->replica) || (repeat != nullptr && repeat->drops) ||
+         std::holds_alternative<OverlapRequests>(fault);
+}
+
 // The oldest version of the format that can express the scenario.
 int version_of(const Scenario& scenario) {
   constexpr int with_operations_for_nodes = 4;
@@ -22,6 +30,7 @@ int version_of(const Scenario& scenario) {
     version = std::max(version, row_of(timed.fault).schedule_version);
     if (timed.precedes_load() || counts_calls(timed.fault))
       version = std::max(version, with_setup_and_calls);
+    if (is_of_version_9(timed.fault)) version = std::max(version, 9);
     // Older versions have no `keep`, and have `disk` only for strategies.
     const auto* const kill = std::get_if<Kill>(&timed.fault);
     if ((kill != nullptr && !kill->loss.is_plain()) ||

@@ -54,6 +54,11 @@
 //     0s      race api -> db segment 3 by 100ms  # or without `by`, or with `copy first` or `last`
 //     0s      fragment api -> db       # or on all links
 //     0s      idle 400s forget         # or without `forget`, or with `close db -> api`
+//     0s      race test -> api0 segment 1 to api1  # version 9 adds these
+//     0s      overlap test -> api segment 1 reversed holding db -> api segment 2 by 100ms
+//     0s      refuse api -> db segment 3
+//     0s      idle 400s drop
+//     5s      load
 //     setup 2s kill db                 # before the load of an application; such lines come first
 //     0s      client 3 broadcast       # if there is any operation, there is no random load
 //     1.5s    client 0 read            # those of other workloads: invocation.h

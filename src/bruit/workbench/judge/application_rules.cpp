@@ -101,7 +101,8 @@ class ApplicationJudge : ApplicationFindings {
           " The shell could not find or execute a program. Install it on this machine or in the "
           "host's image, or correct the command.";
     }
-    if (run.has_timed_out) {
+    // A step that only hangs after a fault needs no longer limit.
+    if (run.has_timed_out && !had_fault_by(run.ended)) {
       text += fmt::format(" If it needs more time, raise {}-timeout.",
                           to_string(application.command_of(step).timeout_key));
     }
@@ -179,8 +180,11 @@ class ApplicationJudge : ApplicationFindings {
   }
 
   void judge_load() {
-    if (!record.load || record.load->has_passed || record.load->was_crashed) return;
-    const CommandRun& load = *record.load;
+    if (!record.load) return;
+    const auto further = std::ranges::find(record.further_loads, false, &CommandRun::has_passed);
+    const CommandRun& load =
+        record.load->has_passed && further != record.further_loads.end() ? *further : *record.load;
+    if (load.has_passed || load.was_crashed) return;
     const std::string_view kind = finding_kinds::load_failed;
     const auto excuses = [&](const auto& fault) {
       return fault.may_fail_load && fault.at <= load.ended;
@@ -244,7 +248,8 @@ class ApplicationJudge : ApplicationFindings {
     if (has_quoted_load_) {
       if (record.load->message == last.message) finding.text.pop_back();
     } else if (record.load->has_passed) {
-      finding.text.emplace_back("The load had passed.");
+      finding.text.emplace_back(record.further_loads.empty() ? "The load had passed."
+                                                             : "The first load had passed.");
     } else if (record.load->was_crashed) {
       finding.text.emplace_back("The crash had ended the load.");
     } else {
@@ -343,7 +348,9 @@ class ApplicationJudge : ApplicationFindings {
         end.kind == finding_kinds::node_failure || end.kind == finding_kinds::start_timeout;
     if (is_failure && !faults.empty()) {
       const Time at = end.time ? evidence.load_began + *end.time : Time::max();
-      end.text.front() += fmt::format("\n  That happened {}.", cause_at(at));
+      std::string& text = end.text.front();
+      if (text.starts_with("The ")) text.front() = 't';
+      text = fmt::format("{}, {}", capitalised(cause_at(at)), text);
     }
     if (const std::optional<FatalRun>& fatal = record.fatal; fatal && is_failure) {
       const CommandRun& run = fatal->run;

@@ -65,17 +65,25 @@ std::string name_after_request(const PacketRecord& packet, std::span<const Packe
   return head.name().empty() ? "" : " " + head.quoted_name();
 }
 
-// The latest request that no packet has answered by the end of `packets`.
-std::string describe_open_request(std::span<const PacketRecord> packets,
+// The latest request of `earlier` that no packet of it has answered. The reply may be on its way at
+// `time`, and is then among `later`.
+std::string describe_open_request(std::span<const PacketRecord> earlier,
+                                  std::span<const PacketRecord> later, Duration time,
                                   const std::vector<std::string>& hosts) {
   std::set<std::pair<std::uint32_t, std::uint32_t>> answered;  // the client and the server
-  for (auto packet = packets.rbegin(); packet != packets.rend(); ++packet) {
-    if (packet->is_reply) {
-      answered.emplace(packet->to, packet->from);
-    } else if (!packet->words.empty() && !answered.contains({packet->from, packet->to})) {
-      return fmt::format(" By then, {} had not answered the request{} of {}.", hosts[packet->to],
-                         name_after_request(*packet, packets), hosts[packet->from]);
+  for (auto packet = earlier.rbegin(); packet != earlier.rend(); ++packet) {
+    if (packet->is_reply) answered.emplace(packet->to, packet->from);
+    if (packet->is_reply || packet->words.empty() ||
+        answered.contains({packet->from, packet->to})) {
+      continue;
     }
+    const bool has_replied = std::ranges::any_of(later, [&](const PacketRecord& each) {
+      return each.is_reply && each.connection == packet->connection && each.from == packet->to &&
+             each.sent >= packet->at && each.sent < time;
+    });
+    return fmt::format(" By then, {} had {}answered the request{} of {}{}.", hosts[packet->to],
+                       has_replied ? "" : "not ", name_after_request(*packet, earlier),
+                       hosts[packet->from], has_replied ? ", and its reply was on its way" : "");
   }
   return {};
 }
@@ -121,7 +129,7 @@ bool FaultStory::note_undone_step(const Fault& fault, Time now) {
 }
 
 void FaultStory::on_fault(const Fault& fault, Time now) {
-  if (is_one_of<SyncDisks>(fault)) return;
+  if (is_one_of<SyncDisks, RunLoad>(fault)) return;
   if (const auto* const restart = std::get_if<Restart>(&fault)) begin_run_of(restart->node);
   if (!note_undone_step(fault, now)) stretches_.on_fault(fault, now);
   if (kept_lines_.size() >= story_lines_max) return;
@@ -311,6 +319,9 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
     entry.moment += " " + call->what;
   } else if (record.load && at >= record.load->ended && !record.load->was_crashed) {
     entry.moment += " when the load had ended";
+    if (is_power_cut(fault) && !options_.environment.application->is_command()) {
+      entry.detail += " Its connections ended without a FIN or a reset.";
+    }
   } else if (has_next && is_one_of<Kill>(fault) && !std::get<Kill>(fault).is_stop &&
              is_own(*next) && next->at == time) {
     add_packet("while it sent", *next);
@@ -330,7 +341,8 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
     }
     std::string context = describe_first_loss(stretches_.so_far()[stretch], seen);
     if (context.empty())
-      context = describe_open_request({packets.begin(), split}, options_.load.nodes);
+      context = describe_open_request({packets.begin(), split}, {split, packets.end()}, time,
+                                      options_.load.nodes);
     if (context.empty()) {
       context = describe_next_request({split, packets.end()}, seen, options_.load.nodes);
     }
@@ -339,11 +351,44 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
   return entry;
 }
 
+// Returns nothing unless all faults are several crashes of one host.
+std::optional<FaultStory::Entry> FaultStory::describe_series(
+    const ApplicationRecord& record) const {
+  constexpr std::size_t count_min = 3;
+  const std::vector<FaultStretch>& all = stretches_.so_far();
+  const Fault& fault = all.front().fault;
+  if (all.size() < count_min || !is_one_of<Kill>(fault) || !load_began_ ||
+      all.front().from < *load_began_ ||
+      std::ranges::count(all, fault, &FaultStretch::fault) < std::ssize(all)) {
+    return std::nullopt;
+  }
+  const std::vector<CommandRun>& loads = record.further_loads;
+  const std::string effect = describe_effect(fault);
+  return Entry{
+      .moment = fmt::format("{} {} times{}", effect, all.size(),
+                            loads.empty() ? "" : ", and the load ran during the outages"),
+      .detail = fmt::format(
+          "{} first {}{}, and last {}.{} If fewer outages pass, look for something that each one "
+          "uses up, such as a connection that is not returned to its pool after an error.",
+          effect, at_time(all.front().from - *load_began_), describe_length(0),
+          at_time(all.back().from - *load_began_),
+          loads.empty()
+              ? ""
+              : fmt::format(" The load ran {} more, and failed {}.", count_of(loads.size(), "time"),
+                            count_of(static_cast<std::size_t>(
+                                         std::ranges::count(loads, false, &CommandRun::has_passed)),
+                                     "time"))),
+      .at = all.front().from,
+      .host = node_of(fault),
+      .service = service_struck_by(fault)};
+}
+
 std::vector<FaultStory::Entry> FaultStory::entries(const ApplicationRecord& record,
                                                    const Observations& seen) const {
   constexpr std::size_t entries_max = 100;  // Each takes time linear in the packets.
   std::vector<Entry> all;
   if (stretches_.so_far().empty()) return all;
+  if (std::optional<Entry> series = describe_series(record)) return {*std::move(series)};
   std::vector<PacketRecord> of_load = with_data(seen.packets);
   std::erase_if(of_load, [](const PacketRecord& packet) { return packet.precedes_load(); });
   SegmentStory segments(options_, record, seen, load_began_.value_or(Time()));

@@ -41,7 +41,7 @@ class FaultStory final : public EventLog {
   void on_faults_over(Time now) override { stretches_.on_faults_over(now); }
   void on_log_line(std::uint32_t node, LogOrigin origin, std::string_view line, Time now) override;
 
-  // One entry for each fault that began, in their order.
+  // One entry for each fault that began, in their order. A series of crashes has only one.
   std::vector<Entry> entries(const ApplicationRecord& record, const Observations& seen) const;
   const std::vector<QuotedLine>& logs_around_faults() const { return kept_lines_; }
 
@@ -55,6 +55,7 @@ class FaultStory final : public EventLog {
   Entry describe_in_setup(std::size_t stretch) const;
   Entry describe(std::size_t stretch, const ApplicationRecord& record,
                  std::span<const PacketRecord> packets, const Observations& seen) const;
+  std::optional<Entry> describe_series(const ApplicationRecord& record) const;
   std::string describe_first_loss(const FaultStretch& cut, const Observations& seen) const;
   QuotedLine timed(std::string_view host, std::string_view line, Time now) const;
 

@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include "bruit/core/duration.h"
 #include "bruit/workbench/faults/has_fault.h"
+#include "bruit/workbench/record/message_shape.h"
 
 namespace bruit::workbench {
 namespace {
@@ -21,29 +23,106 @@ bool is_server_error(const LoadRequest& request) {
          !(request.status == service_unavailable && request.has_retry_after);
 }
 
+bool is_violation_found(const Verdict::Finding& finding) {
+  return finding.severity == Severity::violation;
+}
+
+void add_server_error(ApplicationFindings& verdict, const LoadRequest& request, Severity severity,
+                      Sentences text) {
+  Verdict::Finding& finding = verdict.add(finding_kinds::server_error, severity, std::move(text));
+  finding.time = request.ended;
+  finding.message = fmt::format("{} got status {}", request.label, request.status);
+}
+
+// A correct server may give up on a call that bruit has delayed.
+Severity severity_of_error(const ApplicationFindings& verdict, const LoadRequest& request,
+                           bool was_delayed) {
+  return was_delayed && request.has_given_up() ? verdict.severity_of(finding_kinds::server_error)
+                                               : Severity::violation;
+}
+
 // The copy may win, and a server may then refuse the load's own request. A check that relies on
 // the rest of that load says nothing about the server.
-void judge_race(ApplicationFindings& verdict, const SegmentObservations::Race& race) {
+void excuse_lost_race(ApplicationFindings& verdict, const LoadRequest& original) {
   const std::optional<CommandRun>& load = verdict.record.load;
-  if (race.original.status >= first_client_error && load && !load->has_passed) {
-    for (Verdict::Finding& finding : verdict.findings) {
-      if (finding.kind != finding_kinds::check_failed) continue;
-      finding.severity = Severity::note;
-      finding.text = {
-          fmt::format("The check failed after the copy of \"{}\" had won, and the load had ended "
-                      "with status {} "
-                      "for its own request. That is no failure.",
-                      race.original.label, race.original.status)};
-    }
+  if (original.status < first_client_error || !load || load->has_passed) return;
+  for (Verdict::Finding& finding : verdict.findings) {
+    if (finding.kind != finding_kinds::check_failed) continue;
+    finding.severity = Severity::note;
+    finding.text = {
+        fmt::format("The check failed after the copy of \"{}\" had won, and the load had ended "
+                    "with status {} for its own request. That is no failure.",
+                    original.label, original.status)};
   }
-  const LoadRequest& failed = is_server_error(race.copy) ? race.copy : race.original;
+}
+
+// A load that has failed at the first reply never comes to its next request.
+std::string why_overlap_is_void(const ApplicationFindings& verdict,
+                                const SegmentObservations::Race& race) {
+  using Flaw = SegmentObservations::Race::Flaw;
+  if (race.flaw == Flaw::no_reply) return "one of them got no whole reply that bruit could keep";
+  if (race.flaw == Flaw::deadline) return "a server gave up on the call that bruit was holding";
+  const std::optional<CommandRun>& load = verdict.record.load;
+  if (race.flaw == Flaw::none && (race.was_claimed || !load || !load->has_passed)) return {};
+  return "the load did not go on with exactly the second one. That request may contain a time, or "
+         "depend on the first reply";
+}
+
+// Returns whether the test shows nothing.
+bool note_void_overlap(ApplicationFindings& verdict, const SegmentObservations::Race& race) {
+  const std::string why = why_overlap_is_void(verdict, race);
+  if (why.empty()) return false;
+  std::erase_if(verdict.findings, [](const auto& each) { return each.severity != Severity::note; });
+  verdict.add(finding_kinds::void_overlap, Severity::note,
+              {fmt::format("The overlap of \"{}\" and \"{}\" shows nothing, because {}.",
+                           race.original.label, race.other.label, why)});
+  return true;
+}
+
+void judge_race(ApplicationFindings& verdict, const SegmentObservations::Race& race) {
+  if (!race.is_with_next) excuse_lost_race(verdict, race.original);
+  if (race.is_with_next && note_void_overlap(verdict, race)) return;
+  const LoadRequest& failed = is_server_error(race.other) ? race.other : race.original;
   if (!is_server_error(failed)) return;
-  Verdict::Finding& finding = verdict.add(
-      finding_kinds::server_error, Severity::violation,
-      {fmt::format("The reply had status {} {}.", failed.status, verdict.cause_at(Time::max())),
-       "A server may refuse a duplicate with a status such as 409, or with 503 and Retry-After."});
-  finding.time = failed.ended;
-  finding.message = fmt::format("{} got status {}", failed.label, failed.status);
+  const std::string name = race.is_with_next ? fmt::format(" to \"{}\"", failed.label) : "";
+  add_server_error(
+      verdict, failed, severity_of_error(verdict, failed, race.held != 0),
+      {fmt::format("The reply{} had status {} {}.", name, failed.status,
+                   verdict.cause_at(Time::max())),
+       fmt::format("A server may refuse {} with a status such as 409, or with 503 and Retry-After.",
+                   race.is_with_next ? "a conflicting request" : "a duplicate")});
+}
+
+// A load that goes on after errors hides them from its status. A search passes over those that its
+// baseline has too, and so each needs a finding of its own.
+void judge_replies(ApplicationFindings& verdict, const std::vector<LoadRequest>& requests) {
+  constexpr std::size_t kinds_max = 20;
+  const bool is_usual = verdict.faults.empty();
+  if (std::ranges::any_of(verdict.faults, &FaultStory::Entry::may_fail_load) ||
+      (!is_usual && std::ranges::any_of(verdict.findings, is_violation_found))) {
+    return;
+  }
+  std::set<std::pair<std::string, unsigned>> kinds;
+  for (const LoadRequest& request : requests) {
+    const Time ended = verdict.evidence.load_began + request.ended.value_or(Duration());
+    if (!is_server_error(request) || (!is_usual && !verdict.had_fault_by(ended)) ||
+        kinds.size() == kinds_max ||
+        !kinds.emplace(shape_of_message(request.label), request.status).second) {
+      continue;
+    }
+    Sentences text{fmt::format("The reply to \"{}\" had status {} {}.", request.label,
+                               request.status, verdict.cause_at(ended))};
+    if (is_usual) {
+      add_server_error(verdict, request, Severity::note, kinds.size() == 1 ? text : Sentences());
+      continue;
+    }
+    const bool is_late = has_fault<StrikeSegment>(*verdict.evidence.options.faults.scenario);
+    const Severity severity = severity_of_error(verdict, request, is_late);
+    if (severity == Severity::violation) {
+      text.emplace_back("The load went on, but a user would have seen that error.");
+    }
+    add_server_error(verdict, request, severity, std::move(text));
+  }
 }
 
 // Many teams accept that such a request fails, so all its consequences are one warning.
@@ -81,7 +160,7 @@ void judge_stale_connection(ApplicationFindings& verdict, HostLink link, bool is
 void judge_segments(ApplicationFindings& verdict) {
   const SegmentObservations& seen = verdict.evidence.application->seen.segments;
   const ApplicationRecord& record = verdict.record;
-  if (seen.race) judge_race(verdict, *seen.race);
+  seen.race ? judge_race(verdict, *seen.race) : judge_replies(verdict, seen.requests);
   if (seen.stale_link) {
     const RepeatLoad* const repeat =
         find_fault<RepeatLoad>(*verdict.evidence.options.faults.scenario);
@@ -90,8 +169,8 @@ void judge_segments(ApplicationFindings& verdict) {
   if (std::ranges::count(seen.struck, 0) > 0) {
     verdict.add(
         finding_kinds::missed_segment, Severity::note,
-        {"A fault at a segment had no effect. Its link had fewer segments during the load, or "
-         "a race found no open POST, PUT, PATCH or DELETE of the load."});
+        {"A fault at a segment had no effect. Its link had fewer segments during the load, or the "
+         "segment lacked the HTTP request that a race, an overlap or a refusal needs."});
   }
   if (record.is_rest_cut_short && record.first_load && record.load) {
     verdict.add(

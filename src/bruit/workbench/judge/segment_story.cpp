@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <set>
 #include <tuple>
 #include <vector>
 
@@ -16,29 +17,63 @@ namespace bruit::workbench {
 namespace {
 
 std::string reply_in_words(const LoadRequest& request) {
-  return request.status == 0 ? "no reply" : fmt::format("status {}", request.status);
+  const std::string reply =
+      request.status == 0 ? "no reply" : fmt::format("status {}", request.status);
+  if (request.first_status == 0) return reply;
+  return fmt::format("status {} and, when bruit sent it again, {}", request.first_status, reply);
 }
 
+// The segment by which a list of calls shows the message of this one.
+const PacketRecord* listed_part_of(const PacketRecord& packet,
+                                   std::span<const PacketRecord> packets) {
+  if (!packet.is_part) return &head_of_message(packet, packets);
+  const PacketRecord* nearest = nullptr;
+  const auto distance = [&](const PacketRecord& each) {
+    return std::chrono::abs(each.sent - packet.sent);
+  };
+  for (const PacketRecord& each : packets) {
+    if (each.connection == packet.connection && each.statement == packet.statement &&
+        !each.is_part && !each.is_lost &&
+        (nearest == nullptr || distance(each) < distance(*nearest))) {
+      nearest = &each;
+    }
+  }
+  return nearest != nullptr ? nearest : &packet;
+}
+
+// Each request or statement is listed once, however many segments it has.
 std::vector<const PacketRecord*> calls_during(const SegmentObservations::Race& race,
                                               const std::vector<PacketRecord>& packets,
-                                              const PacketRecord& struck) {
+                                              const PacketRecord* held) {
+  const auto last = std::ranges::find(packets, race.original.order, &PacketRecord::order);
+  // The head of a long request precedes the race.
+  const PacketRecord* const head =
+      last == packets.end() ? nullptr : &head_of_message(*last, packets);
   const Duration end = std::max(race.original.ended.value_or(Duration::max()),
-                                race.copy.ended.value_or(Duration::max()));
+                                race.other.ended.value_or(Duration::max()));
   std::vector<const PacketRecord*> calls;
+  std::set<std::uint64_t> labelled;  // connections, on which each message begins with a label
   for (const PacketRecord& each : packets) {
+    if (each.kind != PacketRecord::Kind::data || each.is_lost) continue;
+    if (!each.label.empty()) labelled.insert(each.connection);
     const bool is_own =
-        each.connection == race.original.connection || each.connection == race.copy.connection;
-    if (each.kind != PacketRecord::Kind::data || each.is_lost || each.is_reply || each.sent > end ||
-        each.at < race.original.sent || (each.label_words().empty() && &each != &struck) ||
-        (each.from == step_host && !is_own)) {
-      continue;
-    }
-    const bool continues_call = !calls.empty() && calls.back()->connection == each.connection &&
-                                calls.back()->at == each.at && calls.back()->label == each.label;
-    if (!continues_call) calls.push_back(&each);
-    if (&each == &struck) calls.back() = &each;
+        each.connection == race.original.connection || each.connection == race.other.connection;
+    const bool follows_own_kind = !calls.empty() && calls.back()->connection == each.connection &&
+                                  calls.back()->at == each.at && calls.back()->label == each.label;
+    const bool is_rest = each.is_part || follows_own_kind ||
+                         (each.label.empty() && labelled.contains(each.connection));
+    const bool is_call = !each.is_reply && !is_rest && !each.label_words().empty() &&
+                         (each.from != step_host || is_own);
+    const bool is_timely = each.sent <= end && (each.at >= race.original.sent || &each == head);
+    if (&each == held || (is_call && is_timely)) calls.push_back(&each);
   }
   return calls;
+}
+
+std::string_view role_in(const SegmentObservations::Race& race, const PacketRecord& request) {
+  const bool is_other = request.connection == race.other.connection;
+  if (race.is_with_next) return is_other ? "the second" : "the first";
+  return is_other ? "the copy" : "the original";
 }
 
 }  // namespace
@@ -60,11 +95,28 @@ const PacketRecord& head_of_message(const PacketRecord& packet,
   return *head;
 }
 
-const PacketRecord* SegmentStory::find_packet(std::uint64_t order) const {
-  const auto found = std::ranges::find_if(seen_.packets, [order](const PacketRecord& each) {
-    return each.order == order && !each.is_lost;
+const PacketRecord* SegmentStory::find_packet(std::uint64_t order, bool is_lost) const {
+  const auto found = std::ranges::find_if(seen_.packets, [=](const PacketRecord& each) {
+    return each.order == order && each.is_lost == is_lost;
   });
   return order == 0 || found == seen_.packets.end() ? nullptr : &*found;
+}
+
+// The segment may never have arrived, as when its receiver has ended the test.
+std::optional<PacketRecord> SegmentStory::take_struck(HostLink link, Time at, bool is_lost) {
+  const std::vector<std::uint64_t>& struck = seen_.segments.struck;
+  const std::uint64_t order = strikes_ < struck.size() ? struck[strikes_++] : 0;
+  if (order == 0) return std::nullopt;
+  if (const PacketRecord* const found = find_packet(order, is_lost)) return *found;
+  return PacketRecord{.at = record_.ended - load_began_,
+                      .from = link.from,
+                      .to = link.to,
+                      .sent = at - load_began_};
+}
+
+std::uint32_t SegmentStory::server_of(const LoadRequest& request, std::uint32_t otherwise) const {
+  const PacketRecord* const packet = find_packet(request.order);
+  return packet != nullptr ? packet->to : otherwise;
 }
 
 std::string SegmentStory::link_in_words(HostLink link) const {
@@ -131,31 +183,33 @@ FaultStory::Entry SegmentStory::describe_late(const StrikeSegment& strike,
 
 // Nothing in a call tells which request has caused it, but each request mostly has its own
 // connection.
-std::string SegmentStory::calls_of(const SegmentObservations::Race& race,
-                                   const PacketRecord& struck) const {
+std::string SegmentStory::calls_of(const SegmentObservations::Race& race) const {
   constexpr std::size_t lines_max = 24;
-  const std::vector<const PacketRecord*> calls = calls_during(race, seen_.packets, struck);
+  const PacketRecord* held = find_packet(race.held);
+  if (held != nullptr) held = listed_part_of(*held, seen_.packets);
+  const std::vector<const PacketRecord*> calls = calls_during(race, seen_.packets, held);
+  const auto link_of = [](const PacketRecord& call) {  // from the client to the server
+    return call.is_reply ? HostLink{call.to, call.from} : HostLink{call.from, call.to};
+  };
   std::map<HostLink, std::map<std::uint64_t, std::size_t>> connections;  // with their numbers
   for (const PacketRecord* const call : calls) {
-    auto& numbers = connections[{call->from, call->to}];
+    auto& numbers = connections[link_of(*call)];
     numbers.emplace(call->connection, numbers.size() + 1);
   }
   std::string text;
   for (std::size_t i = 0; i < calls.size(); ++i) {
     const PacketRecord& call = *calls[i];
-    if (i >= lines_max / 2 && i + lines_max / 2 < calls.size()) {
-      if (i == lines_max / 2) text += "\n    ...";
+    if (i >= lines_max / 2 && i + lines_max / 2 < calls.size() && &call != held) {
+      if (!text.ends_with("\n    ...")) text += "\n    ...";
       continue;
     }
-    const auto& numbers = connections[{call.from, call.to}];
+    const auto& numbers = connections[link_of(call)];
     std::string remark =
         numbers.size() > 1 ? fmt::format(" (connection {})", numbers.at(call.connection)) : "";
-    if (call.from == step_host)
-      remark = call.connection == race.copy.connection ? " (the copy)" : " (the original)";
-    text +=
-        fmt::format("\n    {:>9}  {} -> {}{}: {}{}", moment_text(call.at),
-                    options_.load.nodes[call.from], options_.load.nodes[call.to], remark,
-                    call.content(), &call == &struck && call.from != step_host ? "  [held]" : "");
+    if (call.from == step_host) remark = fmt::format(" ({})", role_in(race, call));
+    text += fmt::format("\n    {:>9}  {} -> {}{}: {}{}", moment_text(call.at),
+                        options_.load.nodes[call.from], options_.load.nodes[call.to], remark,
+                        call.content(), &call == held ? "  [held]" : "");
   }
   return text;
 }
@@ -163,29 +217,85 @@ std::string SegmentStory::calls_of(const SegmentObservations::Race& race,
 FaultStory::Entry SegmentStory::describe_race(const StrikeSegment& strike,
                                               const PacketRecord& packet) const {
   const SegmentObservations::Race& race = seen_.segments.race.value();
-  const PacketRecord* const request = find_packet(race.original.order);
-  const std::uint32_t server = request != nullptr ? request->to : packet.to;
+  const std::uint32_t server = server_of(race.original, packet.to);
   std::string how = "at the same instant";
   if (strike.action != StrikeSegment::Action::race) {
-    how = fmt::format("{} {} it", core::format_duration(StrikeSegment::request_gap),
+    how = fmt::format("{} {} it", core::format_duration(request_gap),
                       strike.action == StrikeSegment::Action::copy_first ? "before" : "after");
   } else if (strike.delay > Duration::zero()) {
     how = fmt::format("while {} was held for {}", name_of(packet),
                       core::format_duration(strike.delay));
   }
+  const std::vector<std::string>& hosts = options_.load.nodes;
+  return {.moment = fmt::format(
+              "the request \"{}\" to {} was sent twice{}{}", race.original.label, hosts[server],
+              strike.replica ? ", once to " + hosts[*strike.replica] : "",
+              strike.action == StrikeSegment::Action::race ? ", and the two overlapped" : ""),
+          .detail = fmt::format(
+              "bruit sent a copy of that request {}, as a double click or a "
+              "retry does. The original got {}, and the copy {}. The requests arrived in "
+              "this order:{}",
+              how, reply_in_words(race.original), reply_in_words(race.other), calls_of(race)),
+          .at = load_began_ + packet.sent,
+          .service = options_.environment.application->hosts[server].service,
+          .conjunction = "when"};
+}
+
+FaultStory::Entry SegmentStory::describe_overlap(const OverlapRequests& overlap,
+                                                 const PacketRecord& packet) const {
+  const SegmentObservations::Race& race = seen_.segments.race.value();
+  const std::uint32_t other_server = server_of(race.other, packet.to);
+  const std::string first_host =
+      other_server == packet.to ? "" : " to " + options_.load.nodes[packet.to];
+  const std::string both =
+      fmt::format("the requests \"{}\"{} and \"{}\" to {}", race.original.label, first_host,
+                  race.other.label, options_.load.nodes[other_server]);
+  const PacketRecord* const held = find_packet(race.held);
+  const bool are_apart = overlap.is_apart || (overlap.hold && race.held == 0);
+  const std::string_view lead =
+      overlap.is_reversed ? "the second one first, and the first one" : "the second one";
+  std::string how = "both at the same instant";
+  if (are_apart) {
+    how = fmt::format("{} {} after the other had ended", lead, core::format_duration(request_gap));
+  } else if (overlap.hold) {
+    how = fmt::format("{} while {} was held for {}", lead,
+                      held != nullptr ? name_of(*held) : "a packet",
+                      core::format_duration(overlap.hold->delay));
+  }
+  return {.moment = both + (!are_apart            ? " overlapped"
+                            : overlap.is_reversed ? " changed places"
+                                                  : " followed each other"),
+          .detail = fmt::format("the load sends these two one after the other, but two users need "
+                                "not. bruit sent {}. The first got {}, and the second {}. The "
+                                "requests arrived in this order:{}",
+                                how, reply_in_words(race.original), reply_in_words(race.other),
+                                calls_of(race)),
+          .at = load_began_ + packet.sent,
+          .service = options_.environment.application->hosts[packet.to].service,
+          .conjunction = "when",
+          .may_fail_load = false};
+}
+
+// What the load was told meanwhile mostly shows whether the caller has noticed the refusal.
+FaultStory::Entry SegmentStory::describe_refusal(const PacketRecord& packet) const {
+  std::string told;
+  for (const LoadRequest& request : seen_.segments.requests) {
+    if (packet.from == step_host || request.sent > packet.sent || request.ended < packet.sent)
+      continue;
+    told = fmt::format(" The load was waiting for \"{}\", and then got {}.", request.label,
+                       reply_in_words(request));
+  }
+  const std::vector<std::string>& hosts = options_.load.nodes;
   return {
-      .moment = fmt::format(
-          "the request \"{}\" to {} was sent twice{}", race.original.label,
-          options_.load.nodes[server],
-          strike.action == StrikeSegment::Action::race ? ", and the two overlapped" : ""),
-      .detail = fmt::format(
-          "bruit sent a copy of that request {}, as a double click or a "
-          "retry does. The original got {}, and the copy {}. The requests arrived in "
-          "this order:{}",
-          how, reply_in_words(race.original), reply_in_words(race.copy), calls_of(race, packet)),
+      .moment =
+          fmt::format("{} refused {} of {} with status 503", hosts[packet.to],
+                      packet.name().empty() ? "a request" : "the request " + packet.quoted_name(),
+                      hosts[packet.from]),
+      .detail = fmt::format("bruit answered that request {} with status 503 and a JSON body, as "
+                            "an overloaded service does. It never reached {}.{}",
+                            at_time(packet.sent), hosts[packet.to], told),
       .at = load_began_ + packet.sent,
-      .service = options_.environment.application->hosts[server].service,
-      .conjunction = "when"};
+      .service = options_.environment.application->hosts[packet.to].service};
 }
 
 std::optional<FaultStory::Entry> SegmentStory::describe_rest(const RepeatLoad& repeat) const {
@@ -204,8 +314,9 @@ std::optional<FaultStory::Entry> SegmentStory::describe_rest(const RepeatLoad& r
     const std::string& to = options_.load.nodes[stale->to];
     entry.moment +=
         repeat.forgets
-            ? fmt::format(", when {} used an idle connection to {} that the network had forgotten",
-                          from, to)
+            ? fmt::format(
+                  ", when {} used an idle connection to {} that the network had {}forgotten", from,
+                  to, repeat.drops ? "silently " : "")
             : fmt::format(", when {} used an idle connection just as {} closed it", from, to);
     entry.service = options_.environment.application->hosts[stale->from].service;
   }
@@ -226,18 +337,17 @@ std::optional<FaultStory::Entry> SegmentStory::describe(const Fault& fault, Time
         .conjunction = "when",
         .may_fail_load = false};
   }
+  if (const auto* const overlap = std::get_if<OverlapRequests>(&fault)) {
+    const std::optional<PacketRecord> packet = take_struck(overlap->link, at);
+    return packet ? std::optional(describe_overlap(*overlap, *packet)) : std::nullopt;
+  }
   const auto& strike = std::get<StrikeSegment>(fault);
-  const std::vector<std::uint64_t>& struck = seen_.segments.struck;
-  const std::uint64_t order = strikes_ < struck.size() ? struck[strikes_++] : 0;
-  if (order == 0) return std::nullopt;
-  // The segment may never have arrived, as when its receiver has ended the test.
-  const Duration ended = record_.ended - load_began_;
-  const PacketRecord unknown{
-      .at = ended, .from = strike.link.from, .to = strike.link.to, .sent = at - load_began_};
-  const PacketRecord* const found = find_packet(order);
-  const PacketRecord& packet = found != nullptr ? *found : unknown;
-  return strike.action == StrikeSegment::Action::late ? describe_late(strike, packet)
-                                                      : describe_race(strike, packet);
+  const bool is_refusal = strike.action == StrikeSegment::Action::refuse;
+  const std::optional<PacketRecord> packet = take_struck(strike.link, at, /*is_lost=*/is_refusal);
+  if (!packet) return std::nullopt;
+  if (is_refusal) return describe_refusal(*packet);
+  return strike.action == StrikeSegment::Action::late ? describe_late(strike, *packet)
+                                                      : describe_race(strike, *packet);
 }
 
 }  // namespace bruit::workbench

@@ -1,4 +1,5 @@
-// SegmentStory: tells a late or a fragmented segment, a race and a rest by what they have met.
+// SegmentStory: tells a late or a fragmented segment, a race, a refusal and a rest by what they
+// have met.
 #pragma once
 
 #include <cstddef>
@@ -26,13 +27,21 @@ class SegmentStory {
   std::optional<FaultStory::Entry> describe(const Fault& fault, Time at);
 
  private:
-  const PacketRecord* find_packet(std::uint64_t order) const;
+  // Null unless it has arrived, or with `is_lost` has been lost.
+  const PacketRecord* find_packet(std::uint64_t order, bool is_lost = false) const;
+  // The segment that the next fault at a segment has met, if any.
+  std::optional<PacketRecord> take_struck(HostLink link, Time at, bool is_lost = false);
+  // The host to which the request went.
+  std::uint32_t server_of(const LoadRequest& request, std::uint32_t otherwise) const;
   std::string link_in_words(HostLink link) const;
   std::string name_of(const PacketRecord& packet) const;
   std::string overtaking_of(const PacketRecord& late) const;
-  std::string calls_of(const SegmentObservations::Race& race, const PacketRecord& struck) const;
+  std::string calls_of(const SegmentObservations::Race& race) const;
   FaultStory::Entry describe_late(const StrikeSegment& strike, const PacketRecord& packet) const;
   FaultStory::Entry describe_race(const StrikeSegment& strike, const PacketRecord& packet) const;
+  FaultStory::Entry describe_overlap(const OverlapRequests& overlap,
+                                     const PacketRecord& packet) const;
+  FaultStory::Entry describe_refusal(const PacketRecord& packet) const;
   std::optional<FaultStory::Entry> describe_rest(const RepeatLoad& repeat) const;
 
   const TestOptions& options_;

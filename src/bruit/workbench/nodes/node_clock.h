@@ -26,6 +26,7 @@ class NodeClock {
     const Duration wait = shown - shown_base_;
     if (wait <= Duration::zero()) return base_;
     if (rate_ == 0) return base_ + wait;
+    if (is_stopped()) return Time::max();
     const Wide speed = million + rate_;
     const Wide ticks = (static_cast<Wide>(wait.count()) * million + speed - 1) / speed;
     if (ticks > (Time::max() - base_).count()) return Time::max();
@@ -40,6 +41,14 @@ class NodeClock {
     base_ = now;
     rate_ = parts_per_million;
   }
+
+  // It stands still until the next set_rate().
+  void stop(Time now) {
+    set_rate(0, now);
+    rate_ = -million;
+  }
+  bool is_stopped() const { return rate_ == -million; }
+  void jump_ahead(Duration by) { shown_base_ += by; }
 
  private:
   __extension__ using Wide = __int128;

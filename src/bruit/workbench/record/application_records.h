@@ -119,9 +119,10 @@ struct PrivateFilesRecord {
 struct ApplicationRecord {
   core::Time ended{};
   std::optional<FatalRun> fatal{};
-  std::optional<CommandRun> load{};        // its last run
-  std::optional<CommandRun> first_load{};  // set if a rest has followed it
-  bool is_rest_cut_short = false;          // because the services were busy
+  std::optional<CommandRun> load{};         // its run after the rest, if it had one
+  std::optional<CommandRun> first_load{};   // set if a rest has followed it
+  std::vector<CommandRun> further_loads{};  // those of RunLoad
+  bool is_rest_cut_short = false;           // because the services were busy
   std::vector<CommandRun> checks{};
   std::vector<CommandRun> late_checks{};      // They follow those that decide the verdict.
   std::optional<CommandRun> control_check{};  // as run_check_control() returns it

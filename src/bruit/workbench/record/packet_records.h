@@ -36,6 +36,10 @@ struct PacketRecord {
   bool is_lost = false;
   std::uint64_t order = 0;  // as in sandbox::WirePacket
   std::string label{};      // as packet_labels.h gives it; empty in any other protocol
+  // It tells the kinds of SQL statement apart, whose labels may be cut short. Zero for the rest.
+  std::uint32_t statement = 0;
+  bool is_part = false;  // It belongs to a statement that another segment executes.
+  bool begins_http_request = false;
 
   // The last reply to `setup` can arrive at the very instant at which the load begins.
   bool precedes_load() const { return at <= core::Duration::zero(); }
@@ -62,7 +66,10 @@ struct NumberedSegment {
 // their sending. They point into `packets`.
 std::vector<NumberedSegment> numbered_segments(std::span<const PacketRecord> packets);
 
-// A POST, PUT, PATCH or DELETE of an application's load, or a copy of one.
+// bruit cannot send a longer request or pass on a longer reply.
+inline constexpr std::size_t raced_bytes_max = std::size_t{16} << 20U;
+
+// An HTTP/1 request of an application's load, or one that bruit has sent in its name.
 struct LoadRequest {
   std::string label{};
   std::uint64_t connection = 0;
@@ -71,17 +78,33 @@ struct LoadRequest {
   std::optional<core::Duration> ended{};  // with its reply or its connection
   unsigned status = 0;                    // 0 without a reply
   bool has_retry_after = false;
+  bool only_reads = false;    // It is no POST, PUT, PATCH or DELETE.
+  bool is_too_large = false;  // beyond `raced_bytes_max`
+  // It has a cookie or an identifier from the reply to the previous request, so no client could
+  // send it before that reply.
+  bool needs_previous_reply = false;
+  unsigned first_status = 0;  // if it was refused with that status, and bruit has sent it again
+
+  // Whether its status is the one with which servers report that a call has missed its deadline.
+  bool has_given_up() const { return status == 503 || status == 504; }
 };
 
 // What the faults of segments have met, and what they could meet.
 struct SegmentObservations {
   struct Race {
+    // Why an overlap with the load's next request shows nothing.
+    enum class Flaw : std::uint8_t { none, other_request, no_reply, deadline };
+
     LoadRequest original;
-    LoadRequest copy{};
+    LoadRequest other{};
+    bool is_with_next = false;  // `other` is the load's next request, instead of a copy.
+    bool was_claimed = false;   // The load has sent that request too, and has got the kept reply.
+    Flaw flaw = Flaw::none;
+    std::uint64_t held = 0;  // the order of the segment that was delayed meanwhile, or 0
   };
 
-  std::vector<LoadRequest> requests{};  // the first ones that are small enough to be copied
-  // For each StrikeSegment that was applied: the order of its segment, or 0 if it met none.
+  std::vector<LoadRequest> requests{};  // the first ones
+  // For each StrikeSegment and OverlapRequests: the order of its segment, or 0 if it met none.
   std::vector<std::uint64_t> struck{};
   std::optional<Race> race{};
   // From a server to a client, for each idle connection that the server has closed during a rest.

@@ -87,6 +87,9 @@ void each_field(Of<PacketRecord> auto& value, auto& field) {
   field("shown", value.shown);
   field("order", value.order);
   field("label", value.label);
+  field("statement", value.statement);
+  field("is_part", value.is_part);
+  field("begins_http_request", value.begins_http_request);
 }
 
 void each_field(Of<HostLink> auto& value, auto& field) {
@@ -102,11 +105,19 @@ void each_field(Of<LoadRequest> auto& value, auto& field) {
   field("ended", value.ended);
   field("status", value.status);
   field("has_retry_after", value.has_retry_after);
+  field("only_reads", value.only_reads);
+  field("is_too_large", value.is_too_large);
+  field("needs_previous_reply", value.needs_previous_reply);
+  field("first_status", value.first_status);
 }
 
 void each_field(Of<SegmentObservations::Race> auto& value, auto& field) {
   field("original", value.original);
-  field("copy", value.copy);
+  field("copy", value.other);
+  field("is_with_next", value.is_with_next);
+  field("was_claimed", value.was_claimed);
+  field("flaw", value.flaw);
+  field("held", value.held);
 }
 
 void each_field(Of<SegmentObservations> auto& value, auto& field) {

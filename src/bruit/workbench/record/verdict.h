@@ -61,6 +61,7 @@ inline constexpr std::string_view dead_service = "dead-service";
 inline constexpr std::string_view server_error = "server-error";
 inline constexpr std::string_view idle_connection = "idle-connection";
 inline constexpr std::string_view missed_segment = "missed-segment";
+inline constexpr std::string_view void_overlap = "void-overlap";
 inline constexpr std::string_view short_rest = "short-rest";
 inline constexpr std::string_view storm = "storm";
 inline constexpr std::string_view blind_check = "blind-check";

@@ -54,6 +54,8 @@ Duration rest_before_check(const TestOptions& options) {
   Duration delay{};
   for (const TimedFault& timed : options.faults.scenario->faults) {
     if (const auto* const strike = std::get_if<StrikeSegment>(&timed.fault)) delay += strike->delay;
+    const auto* const overlap = std::get_if<OverlapRequests>(&timed.fault);
+    if (overlap != nullptr && overlap->hold) delay += overlap->hold->delay;
   }
   return rest_after_faults + delay +
          std::max(std::min(cut, retransmission_wait_max),
@@ -93,13 +95,16 @@ void plan_checks(TestOptions& options) {
   options.environment.application = std::move(application);
 }
 
-// The host of the steps delays a check, and waits for the services after it.
+// The host of the steps delays a check, also until a further load has ended, and waits for the
+// services after it.
 Duration longest_step_of(const TestOptions& options) {
   constexpr Duration last_starts = std::chrono::minutes(1);
   const Application& application = *options.environment.application;
   const RepeatLoad* const repeat =
       options.faults.scenario ? find_fault<RepeatLoad>(*options.faults.scenario) : nullptr;
-  return std::max(2 * application.load.timeout + (repeat != nullptr ? repeat->rest : Duration()),
+  const Duration load = application.load.timeout + race_length_max;
+  return load +
+         std::max(load + (repeat != nullptr ? repeat->rest : Duration()),
                   application.flags.check_at.value_or(Duration()) + application.check.timeout +
                       application.time_to_recover() + last_starts);
 }

@@ -48,7 +48,8 @@ std::string describe_stages(const HuntProgress& progress, std::span<const Search
     } else if (ended >= planned) {
       finished.push_back(fmt::format("{} ({})", name, count_of(ended, "test")));
     } else {
-      const bool is_bound = stage == SearchStage::again && ended == 0;
+      const bool is_bound = (stage == SearchStage::again && ended == 0) ||
+                            (stage == SearchStage::races && progress.rounds.has_rival_segments);
       open.push_back(
           fmt::format("{} ({} of {}{})", name, ended, is_bound ? "up to " : "", planned));
     }
@@ -96,6 +97,56 @@ std::string describe_reach(const RoundProgress& rounds) {
   return text +
          fmt::format("No fault aims at the packets after the first {}. Try a shorter load.\n",
                      workbench::recorded_packets_max);
+}
+
+std::string describe_unraced(const RoundProgress& rounds) {
+  const auto& [too_large, kinds, pairs, dependent_pairs] = rounds.unraced;
+  std::vector<std::string> parts;
+  for (const std::string& label : too_large) {
+    parts.push_back(fmt::format("\"{}\" (above {} MiB)", label, workbench::raced_bytes_max >> 20U));
+  }
+  if (kinds > 0) parts.push_back(count_of(kinds, "further kind") + " of request");
+  if (pairs > 0) parts.push_back(count_of(pairs, "further pair") + " of requests");
+  if (dependent_pairs > 0) {
+    parts.push_back(count_of(dependent_pairs, "pair") +
+                    " whose second request needs the first reply");
+  }
+  if (!parts.empty())
+    return fmt::format("No race had {}.\n", workbench::enumerate(parts, parts.size()));
+  if (rounds.request_groups > 0) return {};
+  return "No request was sent twice, because the load has no POST, PUT, PATCH or DELETE in plain "
+         "HTTP/1. bruit cannot copy a request under TLS or HTTP/2.\n";
+}
+
+// What the kinds of a healthy system could not try.
+std::string describe_limits(const RoundProgress& rounds, const workbench::HuntPlan& plan) {
+  std::string text = plan.allows(workbench::FaultKind::race) ? describe_unraced(rounds) : "";
+  if (plan.allows(workbench::FaultKind::refuse) && plan.are_faults_requested &&
+      rounds.call_groups == 0) {
+    text += "No request was refused, because no service calls another in plain HTTP/1.\n";
+  }
+  if (plan.allows(workbench::FaultKind::late) && rounds.has_rival_segments) {
+    text +=
+        "Packets of several connections compete in this load, and the seed decides their order. "
+        "So other seeds may find further races.\n";
+  }
+  return text;
+}
+
+// Those that the kinds of the plan can have.
+std::vector<SearchStage> stages_of(const workbench::HuntPlan& plan) {
+  using workbench::FaultKind;
+  std::vector stages(struck_stages.begin(), struck_stages.end());
+  const bool has_outages = !std::ranges::all_of(plan.faults, workbench::needs_sockets);
+  std::erase_if(stages, [&](SearchStage stage) {
+    if (stage == SearchStage::races) {
+      return !plan.allows(FaultKind::late) && !plan.allows(FaultKind::race) &&
+             !plan.allows(FaultKind::idle) && !plan.allows(FaultKind::fragment);
+    }
+    return !has_outages && !(stage == SearchStage::aimed && plan.allows(FaultKind::refuse)) &&
+           !(stage == SearchStage::opening && plan.allows(FaultKind::quiet_power_cut));
+  });
+  return stages;
 }
 
 std::string describe_load_of_services(const RoundProgress& rounds, bool is_finished) {
@@ -155,16 +206,8 @@ std::string describe_rounds(const workbench::HuntProgress& progress,
                         count_of(rounds.size, "test"));
   }
   if (!plan.faults.empty()) {
-    std::vector stages(struck_stages.begin(), struck_stages.end());
-    if (std::ranges::none_of(plan.faults, workbench::needs_sockets))
-      std::erase(stages, SearchStage::races);
-    if (std::ranges::all_of(plan.faults, workbench::needs_sockets)) stages = {SearchStage::races};
-    if (!is_command) text += describe_stages(progress, stages);
-    if (plan.allows(workbench::FaultKind::race) && rounds.request_groups == 0) {
-      text +=
-          "No request was sent twice, because the load has no POST, PUT, PATCH or DELETE in plain "
-          "HTTP/1. bruit cannot copy a request under TLS or HTTP/2.\n";
-    }
+    if (!is_command) text += describe_stages(progress, stages_of(plan));
+    text += describe_limits(rounds, plan);
     text += describe_reach(rounds) + describe_unselected_kinds(plan);
   }
   const std::uint64_t idle = std::accumulate(progress.with_idle_fault.begin(),

@@ -66,6 +66,7 @@ class Network final : public Segments {
   std::uint64_t open_client(std::uint32_t host, SocketAddress server) override;
   void write_client(std::uint64_t connection, std::string_view bytes) override;
   void close_client(std::uint64_t connection) override;
+  void answer(std::uint64_t connection, std::string_view bytes, bool closes) override;
 
   // UDP (udp.cpp).
   // The datagram's source is only an address that the program has asked for, or 0.
@@ -143,6 +144,7 @@ class Network final : public Segments {
 
   // Puts the segment into the outbox, as NetworkOptions::on_send wants it.
   void follow_plan(Socket& sender, Segment segment);
+  void send_segments(Socket& socket, std::string_view bytes);
 
   void arrive(Flight flight);
   void deliver(const Flight& flight);

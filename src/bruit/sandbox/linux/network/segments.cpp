@@ -22,7 +22,7 @@ void Network::follow_plan(Socket& sender, Segment segment) {
   if (!options_.on_send || !is_planned || packet.from == packet.to) {
     return outbox.push_back(std::move(segment));
   }
-  const Socket* const peer = find(sender.connection.peer);
+  Socket* const peer = find(sender.connection.peer);
   const Nanos heard = std::max(sender.connection.last_heard,
                                peer != nullptr ? peer->connection.last_heard : Nanos());
   const SendPlan plan = options_.on_send(packet, now_ - heard);
@@ -30,6 +30,12 @@ void Network::follow_plan(Socket& sender, Segment segment) {
     report(sender, segment, /*is_lost=*/true);
     return refuse(sender);
   }
+  if (plan.is_swallowed) {
+    sender.connection.unacknowledged -= segment.bytes.size();
+    return report(sender, segment, /*is_lost=*/true);
+  }
+  if (plan.silences) sender.connection.is_silenced = true;
+  if (plan.silences && peer != nullptr) peer->connection.is_silenced = true;
   segment.due = plan.is_held ? never : segment.due + plan.delay;
   if (plan.cuts.empty() || plan.is_held || (!outbox.empty() && outbox.back().due == never)) {
     return outbox.push_back(std::move(segment));
@@ -63,12 +69,35 @@ std::uint64_t Network::open_client(std::uint32_t host, SocketAddress server) {
   return 0;
 }
 
+void Network::send_segments(Socket& socket, std::string_view bytes) {
+  for (std::size_t at = 0; at < bytes.size(); at += segment_size_max) {
+    send(socket, WirePacket::Kind::data, std::string(bytes.substr(at, segment_size_max)));
+  }
+}
+
 void Network::write_client(std::uint64_t connection, std::string_view bytes) {
   Socket* const socket = find(connection);
   if (socket == nullptr || socket->state != Socket::State::open || socket->is_closed) return;
-  for (std::size_t at = 0; at < bytes.size(); at += segment_size_max) {
-    send(*socket, WirePacket::Kind::data, std::string(bytes.substr(at, segment_size_max)));
+  send_segments(*socket, bytes);
+}
+
+// A FIN that was held follows the new bytes.
+void Network::answer(std::uint64_t connection, std::string_view bytes, bool closes) {
+  const Socket* const client = find(connection);
+  Socket* const server = client == nullptr ? nullptr : find(client->connection.peer);
+  if (server == nullptr || server->state != Socket::State::open) return;
+  Connection& end = server->connection;
+  const auto held = std::ranges::find(end.outbox, never, &Segment::due);
+  for (auto segment = held; segment != end.outbox.end(); ++segment) {
+    end.unacknowledged -= segment->bytes.size();
+    if (segment->kind == WirePacket::Kind::data) continue;
+    end.has_sent_fin = false;
+    closes = true;
   }
+  end.outbox.erase(held, end.outbox.end());
+  if (end.has_sent_fin) return;
+  send_segments(*server, bytes);
+  if (closes) send(*server, WirePacket::Kind::close);
 }
 
 void Network::close_client(std::uint64_t connection) {

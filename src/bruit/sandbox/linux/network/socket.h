@@ -74,6 +74,7 @@ struct Connection {
   bool has_sent_fin = false;
   bool has_received_fin = false;
   bool is_reported = false;  // connect() has returned success
+  bool is_silenced = false;  // as SendPlan::silences
   Nanos backoff{};           // before the next retransmission
   Nanos stuck_for{};         // since the first loss of the oldest segment
   Nanos last_heard{};

@@ -135,6 +135,7 @@ void Network::on_timer(Socket& socket) {
 }
 
 Passage Network::round_trip(const Socket& sender) const {
+  if (sender.connection.is_silenced) return Passage::lost;
   const std::uint32_t host = *route(sender.host, sender.remote);
   const Passage there = passage(sender.host, host);
   if (there == Passage::lost || there == Passage::stalled) return there;

@@ -77,8 +77,8 @@ PacketRecord TrafficLog::record_of(const WirePacket& packet, Time now) {
                       .connection = packet.connection,
                       .offset = packet.offset,
                       .is_lost = packet.is_lost,
-                      .order = packet.order,
-                      .label = labels_.label_of(packet)};
+                      .order = packet.order};
+  labels_.add_label(packet, record);
   if (options_.environment.keeps_payloads)
     record.describe_payload(packet.bytes, packet.bytes.size());
   record.words = labels_.words_of(packet, record.label);

@@ -1,10 +1,14 @@
 #include "bruit/workbench/nodes/segments/http_reader.h"
 
+#include <algorithm>
+#include <array>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
 #include <limits>
 #include <utility>
 #include <variant>
+
+#include "bruit/workbench/record/packet_records.h"
 
 namespace bruit::workbench {
 namespace {
@@ -13,7 +17,14 @@ namespace http = boost::beast::http;
 using Error = boost::beast::error_code;
 using Text = boost::beast::string_view;
 
-// It keeps no body, so a download costs no memory.
+// Their numbers say nothing about the application's data.
+constexpr std::array fields_of_protocol{http::field::content_length, http::field::content_type,
+                                        http::field::date,           http::field::host,
+                                        http::field::server,         http::field::user_agent,
+                                        http::field::keep_alive,     http::field::cache_control,
+                                        http::field::accept,         http::field::accept_language};
+
+// It keeps only the beginning of a body, so a download costs no memory.
 template <bool IsRequest>
 class MessageParser final : public http::basic_parser<IsRequest> {
  public:
@@ -27,24 +38,41 @@ class MessageParser final : public http::basic_parser<IsRequest> {
   HttpMessage message;
 
  private:
+  std::size_t add_values(Text text) {
+    constexpr std::size_t values_size_max = 16 << 10;
+    message.values.append(text.data(),
+                          std::min(text.size(), values_size_max - message.values.size()));
+    return text.size();
+  }
+
   void on_request_impl(http::verb, Text method, Text target, int, Error&) override {
     message.method.assign(method.data(), method.size());
     message.target.assign(target.data(), target.size());
+    add_values(target);
+    add_values(" ");
   }
   void on_response_impl(int status, Text, int, Error&) override {
     message.status = static_cast<unsigned>(status);
   }
-  void on_field_impl(http::field name, Text, Text, Error&) override {
+  void on_field_impl(http::field name, Text, Text value, Error&) override {
     message.has_retry_after = message.has_retry_after || name == http::field::retry_after;
+    if (name == http::field::set_cookie) {
+      message.cookies.emplace_back(value.data(), std::min(value.size(), value.find(';')));
+    }
+    if (std::ranges::count(fields_of_protocol, name) > 0) return;
+    add_values(value);
+    add_values(" ");
   }
   // Older versions of Boost lack this one, so it cannot say `override`.
   // NOLINTNEXTLINE(modernize-use-override)
   void on_trailer_field_impl(http::field, Text, Text, Error&) {}
   void on_header_impl(Error&) override {}
   void on_body_init_impl(const boost::optional<std::uint64_t>&, Error&) override {}
-  std::size_t on_body_impl(Text body, Error&) override { return body.size(); }
+  std::size_t on_body_impl(Text body, Error&) override { return add_values(body); }
   void on_chunk_header_impl(std::uint64_t, Text, Error&) override {}
-  std::size_t on_chunk_body_impl(std::uint64_t, Text body, Error&) override { return body.size(); }
+  std::size_t on_chunk_body_impl(std::uint64_t, Text body, Error&) override {
+    return add_values(body);
+  }
   void on_finish_impl(Error&) override {}
 };
 
@@ -56,14 +84,14 @@ struct HttpReader::State {
   bool feed(MessageParser<IsRequest>& parser) {
     Error error;
     const std::size_t used = parser.put(boost::asio::buffer(pending), error);
-    if (IsRequest && kept.size() <= kept_bytes_max) kept.append(pending, 0, used);
+    if (IsRequest && kept.size() <= raced_bytes_max) kept.append(pending, 0, used);
     pending.erase(0, used);
     const bool needs_more = error == http::error::need_more || (!error && pending.empty());
     if (!parser.is_done() && needs_more) {
       if (!has_ended) return false;
       parser.put_eof(error = {});
     }
-    is_broken = error || pending.size() > kept_bytes_max;
+    is_broken = error || pending.size() > raced_bytes_max;
     return true;
   }
 
@@ -77,8 +105,9 @@ struct HttpReader::State {
       if (!feed(*parser)) return std::nullopt;
       if (is_broken || !parser->is_done()) continue;
       HttpMessage message = std::move(parser->message);
+      message.keeps_alive = parser->keep_alive();
       parser.reset();
-      if (kept.size() <= kept_bytes_max) message.bytes = kept;
+      if (kept.size() <= raced_bytes_max) message.bytes = std::move(kept);
       kept.clear();
       is_broken = message.status == switching_protocols || message.method == "CONNECT";
       if (IsRequest || is_broken || message.status >= first_final_status) return message;
@@ -95,6 +124,11 @@ struct HttpReader::State {
   bool is_broken = false;
 };
 
+bool begins_http_request(std::string_view bytes) {
+  const std::string_view line = bytes.substr(0, bytes.find("\r\n"));
+  return line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0");
+}
+
 HttpReader::HttpReader(Direction direction) : state_(std::make_unique<State>()) {
   state_->direction = direction;
 }
@@ -103,7 +137,7 @@ HttpReader& HttpReader::operator=(HttpReader&&) noexcept = default;
 HttpReader::~HttpReader() = default;
 
 void HttpReader::add(std::string_view bytes) {
-  state_->is_broken = state_->is_broken || state_->pending.size() > kept_bytes_max;
+  state_->is_broken = state_->is_broken || state_->pending.size() > raced_bytes_max;
   if (!state_->is_broken) state_->pending += bytes;
 }
 

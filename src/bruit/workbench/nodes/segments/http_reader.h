@@ -6,21 +6,28 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace bruit::workbench {
 
 struct HttpMessage {
   std::string method{};  // These three are of a request.
   std::string target{};
-  std::string bytes{};  // as they were sent; empty beyond HttpReader::kept_bytes_max
+  std::string bytes{};  // as they were sent; empty beyond `raced_bytes_max`
   unsigned status = 0;
   bool has_retry_after = false;
+  bool keeps_alive = false;  // Its connection may have further messages.
+  // The beginning of its target, of the fields that an application sets, and of its body.
+  std::string values{};
+  std::vector<std::string> cookies{};  // that a reply sets, as NAME=VALUE
 };
+
+// Whether the bytes begin with a whole request line.
+bool begins_http_request(std::string_view bytes);
 
 class HttpReader {
  public:
   enum class Direction : std::uint8_t { requests, replies };
-  static constexpr std::size_t kept_bytes_max = 1U << 20U;
 
   explicit HttpReader(Direction direction);
   HttpReader(HttpReader&&) noexcept;

@@ -103,9 +103,10 @@ std::string label_of_name(std::string_view name) {
   return as_label(text);
 }
 
-std::string label_of_statement(std::string_view sql, SqlDialect dialect) {
+std::string without_literals(std::string_view sql, SqlDialect dialect) {
   std::string text;
-  while (!sql.empty() && text.size() < examined_label_size_max) {
+  constexpr std::size_t statement_size_max = 4000;
+  while (!sql.empty() && text.size() < statement_size_max) {
     std::size_t size = size_of_comment(sql, dialect);
     if (size > 0) {
       text += ' ';
@@ -116,7 +117,7 @@ std::string label_of_statement(std::string_view sql, SqlDialect dialect) {
     }
     sql.remove_prefix(std::max<std::size_t>(size, 1));
   }
-  return as_label(text);
+  return text;
 }
 
 std::string label_of_error(std::string_view message) {

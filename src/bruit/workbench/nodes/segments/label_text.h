@@ -17,9 +17,9 @@ std::string label_of_http_request(std::string_view method, std::string_view targ
 // A key or a path. A long identifier in it may be a token, and becomes three dots.
 std::string label_of_name(std::string_view name);
 
-// Each literal becomes a question mark, and comments are dropped.
+// Each literal becomes a question mark, and comments are dropped. It may be too long for a label.
 enum class SqlDialect : std::uint8_t { postgresql, mysql };
-std::string label_of_statement(std::string_view sql, SqlDialect dialect);
+std::string without_literals(std::string_view sql, SqlDialect dialect);
 
 // The words of a database's error message that come before the first value in it.
 std::string label_of_error(std::string_view message);

@@ -1,5 +1,5 @@
-// LoadRequests: the writing HTTP/1 requests of an application's load, as they and their replies are
-// sent. Times count from the start of the run.
+// LoadRequests: the HTTP/1 requests of an application's load, as they and their replies are sent.
+// Times count from the start of the run.
 #pragma once
 
 #include <cstdint>
@@ -15,27 +15,30 @@
 
 namespace bruit::workbench {
 
+// All that bruit needs to send a request itself. It is never stored, because it may have secrets.
+struct WholeRequest {
+  std::string label{};
+  sandbox::SocketAddress server{};
+  std::string bytes{};
+  bool is_head = false;
+  bool keeps_alive = false;
+};
+
 class LoadRequests {
  public:
-  static constexpr std::size_t requests_max = 10'000;
-
-  struct Open {
-    std::size_t index = 0;  // in requests()
-    sandbox::SocketAddress server{};
-    std::string bytes{};
-  };
+  static constexpr std::size_t requests_max = 50'000;
 
   // For each segment of a connection that the load has opened.
   void on_send(const sandbox::WirePacket& packet);
 
   const std::vector<LoadRequest>& requests() const { return requests_; }
-  // The latest that is complete and has no whole reply, or null.
-  const Open* latest_open() const { return open_.empty() ? nullptr : &open_.rbegin()->second; }
+  // By position in requests(): those that are complete, are not too large, and have no whole reply.
+  const std::map<std::size_t, WholeRequest>& open() const { return open_; }
 
  private:
   struct Awaited {
     bool is_head = false;
-    std::optional<std::size_t> index{};  // if it is a writing request
+    std::size_t index = 0;  // It is `requests_max` for a request that is not recorded.
   };
   struct Connection {
     HttpReader requests{HttpReader::Direction::requests};
@@ -48,7 +51,9 @@ class LoadRequests {
 
   std::map<std::uint64_t, Connection> connections_;
   std::vector<LoadRequest> requests_;
-  std::map<std::size_t, Open> open_;  // by index
+  std::map<std::size_t, WholeRequest> open_;
+  std::string latest_values_;                // of the latest request
+  std::optional<HttpMessage> latest_reply_;  // to that request
 };
 
 // Sets what the reply tells. There is none if the connection has ended before.

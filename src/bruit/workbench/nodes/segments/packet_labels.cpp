@@ -9,7 +9,9 @@
 
 #include "bruit/basics/text_shapes.h"
 #include "bruit/basics/typed_text.h"
+#include "bruit/core/fnv.h"
 #include "bruit/workbench/nodes/segments/label_text.h"
+#include "bruit/workbench/record/message_shape.h"
 
 namespace bruit::workbench {
 namespace {
@@ -43,8 +45,8 @@ std::size_t take_integer(std::string_view& bytes, std::size_t size, bool is_big_
 }
 
 void add_to_label(std::string& label, std::string_view part) {
-  if (part.empty() || label.size() > label_size_max) return;
-  label.append(label.empty() ? "" : "; ").append(as_label(part));
+  const std::string text = label.size() > label_size_max ? "" : as_label(part);
+  if (!text.empty()) label.append(label.empty() ? "" : "; ").append(text);
 }
 
 void remember_statement(LabelledConnection& connection, std::string_view name, std::string label) {
@@ -55,6 +57,12 @@ void remember_statement(LabelledConnection& connection, std::string_view name, s
 std::string prepared_statement(const LabelledConnection& connection, std::string_view name) {
   const auto found = connection.statements.find(std::string(name));
   return found == connection.statements.end() ? "a prepared statement" : found->second;
+}
+
+std::string note_statement(LabelledConnection& connection, std::string statement, bool executes) {
+  if (connection.first.empty()) connection.first = statement;
+  connection.executes = connection.executes || executes;
+  return statement;
 }
 
 // RFC 9112, 3 and 4.
@@ -153,15 +161,17 @@ std::string postgresql_report_in(std::string_view body, bool is_notice) {
 
 // Describe, Execute and Sync continue the latest statement, and some clients send each by itself.
 std::string postgresql_request(LabelledConnection& connection, char type, std::string_view body) {
-  const auto label_of = [](auto sql) { return label_of_statement(sql, SqlDialect::postgresql); };
-  if (type == 'Q') return connection.latest = label_of(take_c_string(body));
+  const auto text_of = [](auto sql) { return without_literals(sql, SqlDialect::postgresql); };
   if (type == 'p') return "authentication";
   if (type == 'X') return "terminate";
-  if (type != 'P' && type != 'B') return connection.latest;
-  const std::string_view first = take_c_string(body);
-  const std::string_view second = take_c_string(body);
-  if (type == 'P') remember_statement(connection, first, label_of(second));
-  return connection.latest = prepared_statement(connection, type == 'P' ? first : second);
+  if (type == 'Q') connection.latest = text_of(take_c_string(body));
+  if (type == 'P' || type == 'B') {
+    const std::string_view first = take_c_string(body);
+    const std::string_view second = take_c_string(body);
+    if (type == 'P') remember_statement(connection, first, text_of(second));
+    connection.latest = prepared_statement(connection, type == 'P' ? first : second);
+  }
+  return note_statement(connection, connection.latest, /*executes=*/type == 'Q' || type == 'E');
 }
 
 std::string postgresql_reply(char type, std::string_view body) {
@@ -221,11 +231,14 @@ std::string label_of_mysql(LabelledConnection& connection, std::string_view byte
   const std::size_t type = take_integer(body, 1, /*is_big_endian=*/false);
   if (is_reply) return mysql_reply(connection, type, body, /*is_first=*/sequence == 0);
   if (sequence != 0) return sequence <= 3 ? "authentication" : "";
-  if (type == execute) return prepared_statement(connection, body.substr(0, mysql_id_size));
+  const auto run = [&](std::string statement) {
+    return as_label(note_statement(connection, std::move(statement), /*executes=*/true));
+  };
+  if (type == execute) return run(prepared_statement(connection, body.substr(0, mysql_id_size)));
   if (type != query && type != prepare) return type == ping ? "ping" : type == quit ? "quit" : "";
   if (body.starts_with(std::string_view("\0\1", 2))) body.remove_prefix(2);  // no query attributes
-  if (type == query) return label_of_statement(body, SqlDialect::mysql);
-  connection.latest = label_of_statement(body, SqlDialect::mysql);
+  if (type == query) return run(without_literals(body, SqlDialect::mysql));
+  connection.latest = without_literals(body, SqlDialect::mysql);
   return as_label("PREPARE " + connection.latest);
 }
 
@@ -294,26 +307,35 @@ std::string PacketLabels::words_of(const sandbox::WirePacket& packet, const std:
   return result;
 }
 
-std::string PacketLabels::label_of(const sandbox::WirePacket& packet) {
+void PacketLabels::add_label(const sandbox::WirePacket& packet, PacketRecord& record) {
   using Kind = sandbox::WirePacket::Kind;
   if (packet.kind == Kind::reset || (packet.kind == Kind::close && packet.is_from_server)) {
     connections_.erase(packet.connection);
   }
-  if (packet.kind != Kind::data) return {};
+  if (packet.kind != Kind::data) return;
   auto found = connections_.find(packet.connection);
   if (found == connections_.end()) {
     const auto label =
         packet.offset == 0 ? protocol_of(packet.bytes, packet.is_from_server) : nullptr;
-    if (label == nullptr) return {};
+    if (label == nullptr) return;
     found = connections_.emplace(packet.connection, Connection{label}).first;
   }
   // The header of a record of TLS with a handshake: the connection is encrypted from now on.
   if (packet.bytes.starts_with("\x16\x03") && !packet.is_from_server && packet.bytes.size() > 5 &&
       packet.bytes[5] == 1) {
     connections_.erase(found);
-    return {};
+    return;
   }
-  return found->second.label(found->second, packet.bytes, packet.is_from_server);
+  Connection& connection = found->second;
+  record.label = connection.label(connection, packet.bytes, packet.is_from_server);
+  const std::string statement = std::exchange(connection.first, {});
+  const bool executes = std::exchange(connection.executes, false);
+  if (record.label.empty() || packet.is_from_server) return;
+  record.begins_http_request = connection.label == label_of_http;
+  if (statement.empty()) return;
+  record.statement =
+      static_cast<std::uint32_t>(core::fnv1a(std::string_view(shape_of_message(statement)))) | 1U;
+  record.is_part = !executes;
 }
 
 }  // namespace bruit::workbench

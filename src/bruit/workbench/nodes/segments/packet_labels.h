@@ -10,14 +10,16 @@
 #include <string_view>
 
 #include "bruit/sandbox/virtual_network.h"
+#include "bruit/workbench/record/packet_records.h"
 
 namespace bruit::workbench {
 
 class PacketLabels {
  public:
-  // Call this for the packets in the order of their arrival. The label is empty for a segment that
-  // begins in the middle of a message, and for any other protocol.
-  std::string label_of(const sandbox::WirePacket& packet);
+  // Call this for the packets in the order of their arrival. It sets the fields of the record from
+  // `label` on. The label is empty for a segment that begins in the middle of a message, and for
+  // any other protocol.
+  void add_label(const sandbox::WirePacket& packet, PacketRecord& record);
   // Call this next, with that label. Returns PacketRecord::words. A word stays readable if the
   // label has it, or if it seems to be a command of another protocol.
   std::string words_of(const sandbox::WirePacket& packet, const std::string& label);
@@ -27,6 +29,9 @@ class PacketLabels {
     std::map<std::string, std::string> statements{};  // that were prepared, by their names
     // The latest statement of PostgreSQL, or the one that MySQL is about to name in its reply.
     std::string latest{};
+    // Of the segment that is being labelled: its first statement, and whether it executes any.
+    std::string first{};
+    bool executes = false;
   };
 
  private:

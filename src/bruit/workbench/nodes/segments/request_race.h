@@ -1,54 +1,82 @@
-// RequestRace: one request of the load and its copy, in the order that a StrikeSegment names.
+// RequestRace: one request of the load, the original, and another that bruit sends itself. That is
+// a copy of the original, or the request that the load would send next.
 //
 // The load gets its reply only when both have ended. Its next request could otherwise meet the
-// copy, which no double click does.
+// other one. If it then sends the request that bruit has sent for it, it gets the kept reply.
 #pragma once
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <string>
 
 #include "bruit/sandbox/virtual_network.h"
-#include "bruit/workbench/nodes/segments/load_requests.h"
+#include "bruit/workbench/nodes/segments/interception.h"
+#include "bruit/workbench/nodes/segments/own_request.h"
 
 namespace bruit::workbench {
 
 class RequestRace {
  public:
-  // `requests` has an open request, and outlives the object.
-  RequestRace(const StrikeSegment& strike, const LoadRequests& requests, core::Time now);
+  struct Plan {
+    // When the later of the two requests is sent.
+    enum class Timing : std::uint8_t { together, at_hold, apart };
 
-  // Whether the struck segment waits for a release, instead of for its delay.
-  bool holds_struck_segment() const { return holds_request_; }
-  // Whether this segment must wait, because it is part of the reply to the load.
-  bool holds(const sandbox::WirePacket& packet) const;
-  bool is_of_copy(const sandbox::WirePacket& packet) const {
-    return packet.connection == copy_.connection;
-  }
-  // For each packet that has arrived.
+    Timing timing = Timing::together;
+    bool is_reversed = false;  // The other request is the earlier one.
+    bool is_with_next = false;
+    std::optional<OverlapRequests::Hold> hold{};  // whose segment is still to come
+  };
+
+  // The original is the open request at `index`. `requests` outlives the object.
+  RequestRace(const Plan& plan, const LoadRequests& requests, std::size_t index, WholeRequest other,
+              core::Time now);
+
+  // Whether the segment that has begun the race waits for a release.
+  bool holds_struck_segment() const { return holds_original_; }
+  // This segment is delayed, so the later request is due.
+  void on_hold(const sandbox::WirePacket& packet) { record_.held = packet.order; }
+  // Whether bruit has opened the connection of the packet.
+  bool owns(const sandbox::WirePacket& packet) const;
+  // Whether the load has got its reply.
+  bool is_over() const { return is_over_; }
+
+  // For each later segment that is sent, and for each packet that has arrived.
+  void on_send(const sandbox::WirePacket& packet, sandbox::SendPlan& plan);
   void on_arrival(const sandbox::WirePacket& packet, core::Time now);
   // Call this after the network has advanced. Returns when to call it again at the latest.
   core::Time act(sandbox::Segments& network, core::Time now);
 
-  SegmentObservations::Race record() const { return {original(), copy_}; }
+  SegmentObservations::Race record() const;
 
  private:
-  enum class Stage : std::uint8_t { waiting, connecting, connected, sent, ended, over };
+  using Flaw = SegmentObservations::Race::Flaw;
 
   const LoadRequest& original() const { return requests_.requests()[index_]; }
-  core::Time start_of_copy() const;
-  core::Time end_of_hold() const;
+  std::optional<core::Duration> end_of_original() const;
+  core::Time start_of_later() const;
+  void follow_load(const sandbox::WirePacket& packet, sandbox::SendPlan& plan);
+  core::Time send_both(sandbox::Segments& network, core::Time now);
+  void choose_repeats();
+  core::Time send_repeats(sandbox::Segments& network, core::Time now);
+  void finish(sandbox::Segments& network);
 
+  Plan plan_;
   const LoadRequests& requests_;
-  StrikeSegment::Action action_;
-  bool holds_request_;
   std::size_t index_;
-  sandbox::SocketAddress server_;
-  std::string bytes_;
+  WholeRequest original_;
+  OwnRequest other_;
   core::Time began_;
-  Stage stage_ = Stage::waiting;
-  LoadRequest copy_;
-  HttpReader reply_{HttpReader::Direction::replies};
+  bool holds_original_;
+  std::size_t held_bytes_ = 0;  // of the reply to the original
+  // When the original's connection was reset, or so much of its reply was held that the rest waits.
+  std::optional<core::Duration> cut_short_;
+  std::optional<core::Time> both_ended_;
+  // The original and the other request, if the overlap has made their server refuse them.
+  std::array<std::optional<OwnRequest>, 2> repeats_;
+  bool is_over_ = false;
+  std::optional<Interception> claim_;  // of the load's next request
+  SegmentObservations::Race record_;   // without its requests
 };
 
 }  // namespace bruit::workbench

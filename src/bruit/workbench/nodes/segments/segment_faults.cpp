@@ -2,12 +2,26 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <set>
+#include <string>
 #include <utility>
 
 #include "bruit/workbench/options/application.h"
 
 namespace bruit::workbench {
+namespace {
+
+// A client that ignores the status may still trip over an empty body.
+constexpr std::string_view refusal_reply =
+    "HTTP/1.1 503 Service Unavailable\r\n"
+    "Content-Type: application/json\r\n"
+    "Content-Length: 31\r\n"
+    "Connection: close\r\n"
+    "\r\n"
+    R"({"error":"service unavailable"})";
+
+}  // namespace
 
 std::vector<std::size_t> cuts_of_segment(std::string_view bytes) {
   const auto continues_character = [](char c) {
@@ -28,6 +42,11 @@ void SegmentFaults::add(const StrikeSegment& strike, Time now) {
   seen_.struck.push_back(0);
 }
 
+void SegmentFaults::add(const OverlapRequests& overlap, Time now) {
+  overlap_ = overlap;
+  add(StrikeSegment{overlap.link, overlap.number, StrikeSegment::Action::race}, now);
+}
+
 void SegmentFaults::end_faults() {
   armed_.clear();
   fragmented_.clear();
@@ -40,6 +59,57 @@ void SegmentFaults::set_phase(Phase phase) {
   has_rested_ = has_rested_ || phase == Phase::rest;
 }
 
+bool SegmentFaults::refuse(const sandbox::WirePacket& packet, sandbox::SendPlan& plan) {
+  if (packet.is_from_server || !begins_http_request(packet.bytes)) return false;
+  refusal_.emplace(packet.connection, KeptReply{std::string(refusal_reply), /*closes=*/true});
+  plan.is_swallowed = refusal_->takes(packet);
+  return true;
+}
+
+WholeRequest SegmentFaults::redirected(WholeRequest request,
+                                       std::optional<std::uint32_t> replica) const {
+  if (replica) request.server.ip = subnet_.ip_of_host(*replica);
+  return request;
+}
+
+bool SegmentFaults::copy_request(const StrikeSegment& strike, const sandbox::WirePacket& packet) {
+  using Timing = RequestRace::Plan::Timing;
+  const std::map<std::size_t, WholeRequest>& open = requests_.open();
+  const auto original = std::find_if(open.rbegin(), open.rend(), [this](const auto& each) {
+    return !requests_.requests()[each.first].only_reads;
+  });
+  if (original == open.rend()) return false;
+  RequestRace::Plan plan{.timing = Timing::apart,
+                         .is_reversed = strike.action == StrikeSegment::Action::copy_first};
+  if (strike.action == StrikeSegment::Action::race) {
+    plan.timing = strike.delay == Duration::zero() ? Timing::together : Timing::at_hold;
+  }
+  race_.emplace(plan, requests_, original->first, redirected(original->second, strike.replica),
+                Time(packet.sent));
+  if (plan.timing == Timing::at_hold) race_->on_hold(packet);
+  return true;
+}
+
+bool SegmentFaults::overlap_requests(const OverlapRequests& overlap,
+                                     const sandbox::WirePacket& packet) {
+  using Timing = RequestRace::Plan::Timing;
+  if (requests_.open().empty()) return false;
+  const std::size_t index = requests_.open().rbegin()->first;
+  if (requests_.requests()[index].order != packet.order) return false;
+  if (!next_request_) {
+    awaited_request_ = index + 1;
+    return false;
+  }
+  RequestRace::Plan plan{.timing = overlap.is_apart ? Timing::apart : Timing::together,
+                         .is_reversed = overlap.is_reversed,
+                         .is_with_next = true,
+                         .hold = overlap.hold};
+  if (overlap.hold) plan.timing = Timing::at_hold;
+  race_.emplace(plan, requests_, index, redirected(*next_request_, overlap.replica),
+                Time(packet.sent));
+  return true;
+}
+
 // A segment of the same instant may have been sent before the fault, so none of those counts.
 void SegmentFaults::strike(const sandbox::WirePacket& packet, sandbox::SendPlan& plan) {
   for (auto& [strike, since, index] : armed_) {
@@ -49,14 +119,28 @@ void SegmentFaults::strike(const sandbox::WirePacket& packet, sandbox::SendPlan&
     }
     if (strike.action == StrikeSegment::Action::late) {
       ++effects_.delayed;
-    } else if (race_ || requests_.latest_open() == nullptr) {
-      continue;
+    } else if (strike.action == StrikeSegment::Action::refuse) {
+      if (!refuse(packet, plan)) continue;
+      ++effects_.lost;
     } else {
+      if (!(overlap_ ? overlap_requests(*overlap_, packet) : copy_request(strike, packet)))
+        continue;
       ++effects_.duplicated;
-      plan.is_held = race_.emplace(strike, requests_, Time(packet.sent)).holds_struck_segment();
+      plan.is_held = race_.value().holds_struck_segment();
     }
     plan.delay += strike.delay;
     seen_.struck[index] = packet.order;
+  }
+}
+
+void SegmentFaults::follow_load(const sandbox::WirePacket& packet) {
+  const bool is_of_steps = (packet.is_from_server ? packet.to : packet.from) == step_host;
+  if (phase_ != Phase::load || !is_of_steps || is_race_acting_ || (race_ && race_->owns(packet))) {
+    return;
+  }
+  requests_.on_send(packet);
+  if (awaited_request_ && !next_request_ && requests_.open().contains(*awaited_request_)) {
+    next_request_ = requests_.open().at(*awaited_request_);
   }
 }
 
@@ -66,9 +150,11 @@ void SegmentFaults::follow_rest(const sandbox::WirePacket& packet, Duration idle
   constexpr Duration idle_min = std::chrono::milliseconds(500);
   const HostLink link{packet.from, packet.to};
   if (packet.kind == sandbox::WirePacket::Kind::data) {
-    plan.is_refused = repeat_.value().forgets && idle >= std::max(idle_min, repeat_->rest / 8 * 7);
+    const bool is_forgotten =
+        repeat_.value().forgets && idle >= std::max(idle_min, repeat_->rest / 8 * 7);
+    (repeat_->drops ? plan.silences : plan.is_refused) = is_forgotten;
     const bool crosses_fin = packet.connection == closed_connection_ && !packet.is_from_server;
-    if (!seen_.stale_link && (plan.is_refused || crosses_fin)) seen_.stale_link = link;
+    if (!seen_.stale_link && (is_forgotten || crosses_fin)) seen_.stale_link = link;
     return;
   }
   if (phase_ != Phase::rest || !packet.is_from_server || idle < idle_min) return;
@@ -80,12 +166,12 @@ void SegmentFaults::follow_rest(const sandbox::WirePacket& packet, Duration idle
 
 sandbox::SendPlan SegmentFaults::on_send(const sandbox::WirePacket& packet, Duration idle) {
   sandbox::SendPlan plan;
-  const bool is_of_steps = (packet.is_from_server ? packet.to : packet.from) == step_host;
-  const bool is_of_copy = race_ && race_->is_of_copy(packet);
-  if (phase_ == Phase::load && is_of_steps && !is_of_copy) requests_.on_send(packet);
+  if (race_) race_->on_send(packet, plan);
+  if (refusal_ && refusal_->takes(packet)) plan.is_swallowed = true;
+  if (plan.is_swallowed) return plan;
+  follow_load(packet);
   if (has_rested_ && repeat_) follow_rest(packet, idle, plan);
   if (packet.kind == sandbox::WirePacket::Kind::data) strike(packet, plan);
-  if (race_ && race_->holds(packet)) plan.is_held = true;
   const auto covers = [&](const FragmentSegments& fault) {
     return !fault.link || *fault.link == HostLink{packet.from, packet.to};
   };
@@ -100,7 +186,12 @@ void SegmentFaults::on_arrival(const sandbox::WirePacket& packet, Time now) {
 
 Time SegmentFaults::act(sandbox::Segments& network, Time now) {
   if (std::exchange(must_release_, false)) network.release();
-  return race_ ? race_->act(network, now) : Time::max();
+  if (refusal_) refusal_->act(network);
+  if (!race_) return Time::max();
+  is_race_acting_ = true;
+  const Time due = race_->act(network, now);
+  is_race_acting_ = false;
+  return due;
 }
 
 SegmentObservations SegmentFaults::observations(Time load_began) const {
@@ -114,7 +205,7 @@ SegmentObservations SegmentFaults::observations(Time load_began) const {
   if (!race_) return seen;
   seen.race = race_->record();
   count_from_load(seen.race->original);
-  count_from_load(seen.race->copy);
+  count_from_load(seen.race->other);
   return seen;
 }
 

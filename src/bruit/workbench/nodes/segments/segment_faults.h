@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "bruit/sandbox/virtual_network.h"
@@ -19,15 +20,24 @@ std::vector<std::size_t> cuts_of_segment(std::string_view bytes);
 class SegmentFaults {
  public:
   // `effects` outlives the object.
-  explicit SegmentFaults(LinkEffects& effects) : effects_(effects) {}
+  explicit SegmentFaults(LinkEffects& effects, const sandbox::Subnet& subnet = {})
+      : effects_(effects), subnet_(subnet) {}
   SegmentFaults(const SegmentFaults&) = delete;
   SegmentFaults& operator=(const SegmentFaults&) = delete;
 
   void add(const StrikeSegment& strike, core::Time now);
+  void add(const OverlapRequests& overlap, core::Time now);
   void add(const FragmentSegments& fault) { fragmented_.push_back(fault); }
   void add(const RepeatLoad& repeat) { repeat_ = repeat; }
   // A race that has begun goes on to its end.
   void end_faults();
+
+  // An overlap needs the load's next request before the load has sent it. Without that request, it
+  // leaves the run as it is, and only waits for it. So a rehearsal of the test can find it.
+  const std::optional<WholeRequest>& next_request() const { return next_request_; }
+  void set_next_request(std::optional<WholeRequest> request) { next_request_ = std::move(request); }
+  // Whether the load waits for a race. That time is bruit's own, and must not make it time out.
+  bool holds_load() const { return race_ && !race_->is_over(); }
 
   // What the host of an application's steps is doing.
   enum class Phase : std::uint8_t { other, load, rest };
@@ -50,10 +60,18 @@ class SegmentFaults {
   };
 
   void strike(const sandbox::WirePacket& packet, sandbox::SendPlan& plan);
+  // These three return whether the segment has what the fault needs.
+  bool refuse(const sandbox::WirePacket& packet, sandbox::SendPlan& plan);
+  bool copy_request(const StrikeSegment& strike, const sandbox::WirePacket& packet);
+  bool overlap_requests(const OverlapRequests& overlap, const sandbox::WirePacket& packet);
+  WholeRequest redirected(WholeRequest request, std::optional<std::uint32_t> replica) const;
+  void follow_load(const sandbox::WirePacket& packet);
   void follow_rest(const sandbox::WirePacket& packet, core::Duration idle, sandbox::SendPlan& plan);
 
   LinkEffects& effects_;
+  sandbox::Subnet subnet_;
   std::vector<Armed> armed_;
+  std::optional<OverlapRequests> overlap_;  // It takes the place of the armed race.
   std::vector<FragmentSegments> fragmented_;
   std::optional<RepeatLoad> repeat_;
   Phase phase_ = Phase::other;
@@ -62,6 +80,10 @@ class SegmentFaults {
   bool must_release_ = false;
   LoadRequests requests_;
   std::optional<RequestRace> race_;
+  bool is_race_acting_ = false;  // Whatever is sent meanwhile comes from bruit.
+  std::optional<WholeRequest> next_request_;
+  std::optional<std::size_t> awaited_request_;  // its position in `requests_`
+  std::optional<Interception> refusal_;
   SegmentObservations seen_;
 };
 
