@@ -54,6 +54,20 @@ Observations usual_run() {
   return seen;
 }
 
+// The load then reads the order, and api asks db for it.
+void add_read(Observations& seen) {
+  for (const std::size_t i : {0U, 1U, 2U, 5U}) {
+    PacketRecord packet = seen.packets.at(i);
+    packet.order += 10;
+    packet.sent += 10ms;
+    packet.at += 10ms;
+    if (!packet.is_reply) packet.words = packet.label = i == 0 ? "GET /orders" : "SELECT";
+    seen.packets.push_back(packet);
+  }
+  seen.application.load_length = 20ms;
+  seen.segments.requests.push_back({"GET /orders", 1, 11, 11ms, 16ms, 200, false, true});
+}
+
 // It returns the message of the failed check, or nothing.
 using Bug = std::function<std::string(const HuntCase&)>;
 
@@ -68,7 +82,8 @@ class ApplicationHunt : public testing::Test {
       record = {.seen = seen, .repeatability = {.is_repeatable = true}};
       if (!test.scenario.faults.empty()) record.seen.application.judged_at = 40s;
       const auto* const strike = find_fault<StrikeSegment>(test.scenario);
-      if (strike != nullptr && strike->action != Action::late) {
+      if (has<OverlapRequests>(test) ||
+          (strike != nullptr && step_of(*strike).kind == FaultKind::race)) {
         record.seen.segments.race = {seen.segments.requests.front()};
       }
       if (const std::string message = bug(test); !message.empty()) {
@@ -299,6 +314,117 @@ TEST_F(ApplicationHunt, ARaceCountsOnlyIfBothOrdersPass) {
     EXPECT_EQ(result.find.has_value(), also == Action::race);
     EXPECT_EQ(note_of(result).empty(), also == Action::race);
   }
+}
+
+TEST_F(ApplicationHunt, NeighbouringRequestsOverlapWhileEachCallAndReplyOfEitherIsHeld) {
+  add_read(seen);
+  const std::string pair = "race pair api test>api POST order then GET order";
+  EXPECT_THAT(aims(), testing::IsSupersetOf({pair, pair + " while api>db COMMIT",
+                                             pair + " while db>api INSERT",
+                                             pair + " reversed while db>api SELECT"}));
+  seen.segments.requests.back().needs_previous_reply = true;
+  EXPECT_THAT(aims(), Not(Contains(HasSubstr(" pair "))));
+  EXPECT_EQ(search([](const HuntCase&) { return ""; }).progress.rounds.unraced.dependent_pairs, 1);
+}
+
+TEST_F(ApplicationHunt, AnOverlapCountsOnlyIfItsStepPassesInBothOrdersAndNeitherIsVoid) {
+  add_read(seen);
+  kinds = {FaultKind::race};
+  const auto is_found_despite = [&](bool is_reversed, const Verdict::Finding& finding) {
+    amend = [&](const HuntCase& test, TestRecord& record) {
+      const auto* const overlap = find_fault<OverlapRequests>(test.scenario);
+      if (overlap == nullptr || !overlap->is_apart) return;
+      record.verdict.findings.clear();
+      if (overlap->is_reversed == is_reversed) record.verdict.findings = {finding};
+    };
+    return search([](const HuntCase& test) { return has<OverlapRequests>(test) ? "stale" : ""; })
+        .find.has_value();
+  };
+  for (const bool is_reversed : {false, true}) {
+    EXPECT_TRUE(is_found_despite(is_reversed, {"load-failed", Severity::violation, {"404"}}));
+    EXPECT_FALSE(is_found_despite(is_reversed, {"check-failed", Severity::violation, {"other"}}));
+    EXPECT_FALSE(is_found_despite(is_reversed, {"void-overlap", Severity::note, {"void"}}));
+  }
+}
+
+TEST_F(ApplicationHunt, ARequestThatIsTooLargeToRaceIsNamed) {
+  seen.segments.requests.front().is_too_large = true;
+  EXPECT_THAT(search([](const HuntCase&) { return ""; }).progress.rounds.unraced.too_large,
+              ElementsAre("POST /orders"));
+}
+
+TEST_F(ApplicationHunt, EachKindOfRequestBetweenServicesIsRefusedAndEachServiceLosesPower) {
+  kinds = {FaultKind::refuse, FaultKind::quiet_power_cut};
+  seen.packets.at(0).begins_http_request = seen.packets.at(1).begins_http_request = true;
+  EXPECT_THAT(aims(), testing::UnorderedElementsAre("refuse call db api>db INSERT",
+                                                    "quiet-power-cut quiet api",
+                                                    "quiet-power-cut quiet db"));
+}
+
+TEST_F(ApplicationHunt, EachKindOfStatementIsLateAlthoughTheirFirstWordsAgree) {
+  kinds = {FaultKind::late};
+  seen.packets.at(3).label = "INSERT";
+  const std::size_t count = aims().size();
+  seen.packets.at(1).statement = 1;
+  seen.packets.at(3).statement = 3;
+  EXPECT_EQ(aims().size(), count + 2);
+}
+
+TEST_F(ApplicationHunt, CompetingSegmentsAreLateAgainInTheOrderOfAnotherSeed) {
+  kinds = {FaultKind::late};
+  const auto bug = [&](const HuntCase& test) {
+    return has<StrikeSegment>(test) && test.seed != tests.front().seed ? "stale" : "";
+  };
+  EXPECT_FALSE(search(bug).find);
+  seen.packets.at(1).sent = seen.packets.at(0).sent;
+  const HuntResult alike = search(bug);
+  EXPECT_FALSE(alike.find);
+  EXPECT_TRUE(alike.progress.rounds.has_rival_segments);
+  amend = [&](const HuntCase& test, TestRecord& record) {
+    if (test.seed != tests.front().seed)
+      std::swap(record.seen.packets.at(0), record.seen.packets.at(1));
+  };
+  EXPECT_TRUE(search(bug).find);
+}
+
+TEST_F(ApplicationHunt, AServerErrorThatTheBaselineHasTooIsNoFinding) {
+  kinds = {FaultKind::late};
+  kind = "server-error";
+  const auto bug = [](const HuntCase& test) {
+    return has<StrikeSegment>(test) ? "GET /a got status 500" : "";
+  };
+  EXPECT_TRUE(search(bug).find);
+  amend = [](const HuntCase& test, TestRecord& record) {
+    if (test.has_schedule()) return;
+    record.verdict.findings = {{.kind = "server-error", .message = "GET /a got status 500"}};
+  };
+  EXPECT_FALSE(search(bug).find);
+}
+
+template <typename Kind>
+std::ptrdiff_t count_in(const HuntCase& test) {
+  return std::ranges::count_if(test.scenario.faults, is_one_of<Kind>, &TimedFault::fault);
+}
+
+TEST_F(ApplicationHunt, ALeakIsFoundByASeriesOfOutagesAndShrinksToTheFewest) {
+  kinds = {FaultKind::kill};
+  const HuntResult result = search([](const HuntCase& test) {
+    return kills(test, db) && count_in<RunLoad>(test) >= 7 ? "the pool is empty" : "";
+  });
+  EXPECT_EQ(count_in<Kill>(result.find.value().test), 7);
+}
+
+TEST_F(ApplicationHunt, ALoadThatCannotBeRepeatedRunsOnceInASeries) {
+  kinds = {FaultKind::kill};
+  const HuntResult clean =
+      search([](const HuntCase& test) { return has<RunLoad>(test) ? "two rows" : ""; });
+  EXPECT_FALSE(clean.find);
+  EXPECT_THAT(note_of(clean), HasSubstr("The load cannot be repeated"));
+  const HuntResult leak = search([](const HuntCase& test) {
+    if (has<RunLoad>(test)) return "two rows";
+    return count_in<Kill>(test) >= 5 ? "no descriptor is left" : "";
+  });
+  EXPECT_THAT(leak.find.value().outcome.why, HasSubstr("no descriptor"));
 }
 
 TEST_F(ApplicationHunt, ARestCountsOnlyIfTheLoadRepeatsAndTheTestDoesNotExpire) {

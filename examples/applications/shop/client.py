@@ -7,12 +7,15 @@ from urllib.parse import urlsplit
 
 
 def call(url: str, method: str = "GET", timeout: float = 5) -> Any:
-    """Raises OSError if no whole reply arrives."""
+    """Raises OSError unless a whole reply with status 200 arrives."""
     address = urlsplit(url)
     connection = http.client.HTTPConnection(address.netloc, timeout=timeout)
     try:
         connection.request(method, address.path or "/")
-        return json.load(connection.getresponse())
+        reply = connection.getresponse()
+        if reply.status != 200:
+            raise OSError(f"a reply with status {reply.status}")
+        return json.load(reply)
     except (http.client.HTTPException, ValueError) as error:
         raise OSError(f"a broken reply: {error}") from error
     finally:

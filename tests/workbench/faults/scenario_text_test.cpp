@@ -64,6 +64,27 @@ TEST_F(ScenarioText, TheFaultsOfSegmentsAreWrittenAsVersion8) {
   }
 }
 
+TEST_F(ScenarioText, OverlapsRefusalsAndFurtherLoadsAreWrittenAsVersion9) {
+  const ScenarioBounds bounds{names_, 1, seconds(20), Workload::application};
+  for (const std::string line :
+       {"race n0 -> n1 segment 1 to n2", "race n1 -> n3 segment 2 to n2 by 100ms",
+        "race n0 -> n1 segment 1 to n2 copy last", "overlap n0 -> n1 segment 2",
+        "overlap n0 -> n1 segment 2 to n2 apart", "overlap n0 -> n1 segment 2 reversed apart",
+        "overlap n0 -> n1 segment 2 reversed holding n3 -> n1 segment 4 by 100ms",
+        "refuse n1 -> n2 segment 3", "idle 400s drop", "load"}) {
+    const Scenario scenario = parse_scenario("scenario 9\n0s " + line, bounds);
+    EXPECT_THAT(to_text(scenario, names_),
+                testing::AllOf(StartsWith("scenario 9\n"), HasSubstr(" " + line + "\n")));
+  }
+  for (const std::string line :
+       {"race n0 -> n1 segment 1 to n0", "race n0 -> n1 segment 1 to", "overlap n0 -> n1",
+        "overlap n0 -> n1 segment 1 reversed", "overlap n0 -> n1 segment 1 holding n1 -> n2 segment 1",
+        "overlap n0 -> n1 segment 1\n0s race n0 -> n1 segment 2", "refuse n1 -> n2 segment 1 by 1s",
+        "load twice"}) {
+    EXPECT_THROW(parse_scenario("scenario 9\n0s " + line, bounds), ScenarioError) << line;
+  }
+}
+
 TEST_F(ScenarioText, AnOperationForANodeNeedsVersion4) {
   const Scenario scenario = parse("scenario 4\n1s client n3 read\n1s client 3 read\n");
   EXPECT_EQ(scenario.operations->front().client, 3U);

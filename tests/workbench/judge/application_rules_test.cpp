@@ -107,6 +107,40 @@ TEST(ApplicationSteps, AStepAtItsLimitNamesTheKeyThatWasSet) {
   EXPECT_THAT(test.violations()["load-failed"], HasSubstr("raise load-timeout"));
 }
 
+TEST(ApplicationSteps, AStepThatHangsOnlyAfterAFaultNeedsNoLongerLimit) {
+  Judged test{.faults = db_crashes};
+  test.fail_check("");
+  test.record.checks.back().has_timed_out = true;
+  EXPECT_THAT(test.violations(), ElementsAre(Pair("check-failed", Not(HasSubstr("raise")))));
+}
+
+TEST(ApplicationSteps, AReplyOnItsWayHasAnswered) {
+  Judged test{.faults = db_crashes};
+  test.fail_check("error: no such order");
+  test.seen.packets = {
+      {.at = 400ms, .from = step_host, .to = api, .size = 6, .words = "ORDER"},
+      {.at = 900ms, .from = api, .to = step_host, .size = 2, .is_reply = true, .sent = 450ms}};
+  EXPECT_THAT(test.violations()["check-failed"],
+              HasSubstr("api had answered the request \"ORDER\""));
+  test.seen.packets.back().sent = 550ms;
+  EXPECT_THAT(test.violations()["check-failed"], HasSubstr("api had not answered"));
+}
+
+TEST(ApplicationSteps, ASeriesOfOutagesIsToldOnce) {
+  Judged test;
+  for (const std::string second : {"2", "4", "6"}) {
+    test.faults += second + "s kill db\n" + second + "s load\n" + second + ".5s restart db\n";
+    test.record.further_loads.push_back(failed(3s, "refused"));
+  }
+  test.fail_check("the pool is empty");
+  EXPECT_THAT(
+      test.violations(),
+      ElementsAre(
+          Pair("check-failed",
+               AllOf(HasSubstr("after db was killed 3 times, and the load ran during the outages."),
+                     HasSubstr("The load ran 3 times more, and failed 3 times.")))));
+}
+
 TEST(ApplicationSteps, ACheckThatDidNotRunProvesNothing) {
   Judged test;
   test.record.checks.clear();
@@ -153,7 +187,9 @@ TEST(ApplicationSteps, AnEarlyEndNamesTheFaultAndTheWordsOfItsService) {
               .record = {.fatal = FatalRun{api, failed(2s, "lost its lock")}},
               .early_end = EarlyEnd{.reason = "The service api crashed.", .node = api}};
   EXPECT_THAT(test.violations(),
-              ElementsAre(Pair("node-failure", HasSubstr("That happened after db was killed"))));
+              ElementsAre(Pair(
+                  "node-failure",
+                  testing::ContainsRegex("^After db was killed[^\n]*, the service api crashed"))));
   EXPECT_EQ(test.verdict().findings.front().message, "api: lost its lock");
   test.early_end->is_timeout = true;
   EXPECT_THAT(test.violations(), ElementsAre(Key("start-timeout")));

@@ -83,7 +83,7 @@ struct Judged {
     options.environment.latency = latency;
     options.environment.application = std::make_shared<const Application>(std::move(application));
     options.faults.scenario = std::make_shared<const Scenario>(
-        parse_scenario("scenario 8\n" + faults,
+        parse_scenario("scenario 9\n" + faults,
                        {options.load.nodes, 1, application_time_max, options.load.workload}));
     settle_application_test(options);
     FaultStory story(options);

@@ -1,4 +1,4 @@
-// The verdicts on a late segment, a copied request, fragments and a rest.
+// The verdicts on a late segment, racing requests, a refusal, fragments and a rest.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -115,7 +115,7 @@ TEST(RacedRequest, AServerMayRefuseTheDuplicate) {
   EXPECT_THAT(with_race(201, 409).violations(), IsEmpty());
   Judged busy = with_race(201, 503);
   EXPECT_THAT(busy.violations(), ElementsAre(Key("server-error")));
-  busy.seen.segments.race->copy.has_retry_after = true;
+  busy.seen.segments.race->other.has_retry_after = true;
   EXPECT_THAT(busy.violations(), IsEmpty());
 }
 
@@ -127,6 +127,97 @@ TEST(RacedRequest, TheCheckIsExcusedOnlyIfARefusalHasEndedTheLoad) {
   EXPECT_THAT(test.violations(), IsEmpty());
   test.seen.segments.race->original.status = 201;
   EXPECT_THAT(test.violations(), ElementsAre(Key("check-failed")));
+}
+
+TEST(RacedRequest, AServerMayGiveUpOnACallThatBruitHolds) {
+  Judged test = with_race(504, 201);
+  test.seen.segments.race->held = 5;
+  EXPECT_THAT(test.violations(), IsEmpty());
+  EXPECT_THAT(test.warnings(), ElementsAre(Key("server-error")));
+}
+
+TEST(RacedRequest, AStatementOfSeveralSegmentsIsListedOnce) {
+  Judged test = with_race(201, 500);
+  test.seen.packets.back().is_part = true;
+  test.seen.packets.push_back(segment(6, {api, db}, 3, 7ms, "INSERT"));
+  test.seen.packets.push_back(segment(7, {api, db}, 3, 8ms, "INSERT"));
+  test.seen.packets.back().is_part = true;
+  test.seen.segments.race->held = 5;
+  EXPECT_THAT(test.violations()["server-error"],
+              ContainsRegex("SELECT id\n[^\n]*0.007 s[^\n]*: INSERT  \\[held\\]\nA server may"));
+}
+
+Judged with_overlap() {
+  Judged test = with_race(201, 201);
+  test.faults = "0s overlap test -> api segment 1\n";
+  SegmentObservations::Race& race = test.seen.segments.race.value();
+  race.other.label = test.seen.packets[1].label = "DELETE /users";
+  race.is_with_next = race.was_claimed = true;
+  return test;
+}
+
+TEST(OverlappingRequests, TheLoadMustPassAndTheFindingNamesBoth) {
+  Judged test = with_overlap();
+  test.record.load = failed(0s, "no such user");
+  EXPECT_THAT(
+      test.violations()["load-failed"],
+      ContainsRegex("^The load failed when the requests \"POST /users\" and \"DELETE /users\" to "
+                    "api overlapped.*\\(the first\\): POST.*\\(the second\\): DELETE"));
+}
+
+TEST(OverlappingRequests, ARequestThatTheLoadNeverSentShowsNothing) {
+  Judged test = with_overlap();
+  test.fail_check("a user is missing");
+  EXPECT_THAT(test.violations(), ElementsAre(Key("check-failed")));
+  test.seen.segments.race->was_claimed = false;
+  EXPECT_THAT(test.violations(), IsEmpty());
+  EXPECT_THAT(test.notes(), ElementsAre(Key("void-overlap")));
+}
+
+TEST(Refusal, TheLoadMayFailAndTheFindingSaysWhatItWasTold) {
+  Judged test{.faults = "0s refuse api -> db segment 1\n"};
+  test.seen.packets = {segment(3, {api, db}, 2, 3ms, "POST /rows")};
+  test.seen.packets.back().is_lost = true;
+  test.seen.segments = {.requests = {{"POST /orders", 1, 1, 1ms, 9ms, 200}}, .struck = {3}};
+  test.record.load = failed(0s, "503");
+  EXPECT_THAT(test.violations(), IsEmpty());
+  test.fail_check("the order is lost");
+  EXPECT_THAT(
+      test.violations()["check-failed"],
+      ContainsRegex("^The check failed after db refused the request \"POST /rows\" of api with "
+                    "status 503.*\"POST /orders\", and then got status 200"));
+}
+
+Judged with_reply(unsigned status) {
+  Judged test = with_late_commit("12ms");
+  test.record.load = passed(0s);
+  test.seen.segments.requests = {{"GET /orders", 2, 6, 6ms, 9ms, status}};
+  return test;
+}
+
+TEST(ServerError, OneThatTheLoadPassesOverIsAViolation) {
+  EXPECT_THAT(
+      with_reply(500).violations(),
+      ElementsAre(Pair("server-error",
+                       StartsWith("The reply to \"GET /orders\" had status 500 when \"COMMIT\""))));
+  EXPECT_THAT(with_reply(404).violations(), IsEmpty());
+}
+
+TEST(ServerError, AMissedDeadlineIsAWarningAndRetryAfterIsNothing) {
+  Judged test = with_reply(503);
+  EXPECT_THAT(test.violations(), IsEmpty());
+  EXPECT_THAT(test.warnings(), ElementsAre(Key("server-error")));
+  test.seen.segments.requests.front().has_retry_after = true;
+  EXPECT_THAT(test.warnings(), IsEmpty());
+}
+
+TEST(ServerError, ItIsExpectedInAnOutageAndANoteWithoutFaults) {
+  Judged test = with_reply(500);
+  test.faults = "0s kill db\n1s restart db\n";
+  EXPECT_THAT(test.violations(), IsEmpty());
+  test.faults.clear();
+  EXPECT_THAT(test.violations(), IsEmpty());
+  EXPECT_THAT(test.notes(), ElementsAre(Key("server-error")));
 }
 
 Judged after_rest(const std::string& how) {
@@ -145,6 +236,7 @@ TEST(Rest, TheSecondLoadMustPass) {
 
 TEST(Rest, AForgottenOrClosingConnectionIsAWarningThatCanFailTheTest) {
   for (const auto& [how, words] : {std::pair(" forget", "that the network had forgotten.*NAT"),
+                                   {" drop", "that the network had silently forgotten.*NAT"},
                                    {" close db -> api", "just as db closed it.*sooner than db"}}) {
     Judged test = after_rest(how);
     test.seen.segments.stale_link = {api, db};

@@ -265,11 +265,10 @@ FaultStory::Entry SegmentStory::describe_overlap(const OverlapRequests& overlap,
   return {.moment = both + (!are_apart            ? " overlapped"
                             : overlap.is_reversed ? " changed places"
                                                   : " followed each other"),
-          .detail = fmt::format("the load sends these two one after the other, but two users need "
-                                "not. bruit sent {}. The first got {}, and the second {}. The "
-                                "requests arrived in this order:{}",
-                                how, reply_in_words(race.original), reply_in_words(race.other),
-                                calls_of(race)),
+          .detail = fmt::format(
+              "bruit sent {}, as two users may. The load itself sends one after the other. The "
+              "first got {}, and the second {}. The requests arrived in this order:{}",
+              how, reply_in_words(race.original), reply_in_words(race.other), calls_of(race)),
           .at = load_began_ + packet.sent,
           .service = options_.environment.application->hosts[packet.to].service,
           .conjunction = "when",

@@ -17,21 +17,28 @@ using namespace std::string_literals;
 using Labels = std::vector<std::string>;
 
 // The segments of one connection. Those of the server begin with "<".
-Labels labels_of(const std::vector<std::string>& segments) {
+std::vector<PacketRecord> records_of(const std::vector<std::string>& segments) {
   PacketLabels labels;
-  Labels result;
+  std::vector<PacketRecord> result;
   std::array<std::uint64_t, 2> offsets{};
   for (const std::string& segment : segments) {
     const bool is_reply = segment.starts_with('<');
     const std::string_view bytes = std::string_view(segment).substr(is_reply ? 1 : 0);
     std::uint64_t& offset = offsets.at(is_reply ? 1 : 0);
-    result.push_back(labels.label_of({.kind = sandbox::WirePacket::Kind::data,
-                                      .bytes = bytes,
-                                      .connection = 1,
-                                      .is_from_server = is_reply,
-                                      .offset = offset}));
+    labels.add_label({.kind = sandbox::WirePacket::Kind::data,
+                      .bytes = bytes,
+                      .connection = 1,
+                      .is_from_server = is_reply,
+                      .offset = offset},
+                     result.emplace_back());
     offset += bytes.size();
   }
+  return result;
+}
+
+Labels labels_of(const std::vector<std::string>& segments) {
+  Labels result;
+  for (const PacketRecord& record : records_of(segments)) result.push_back(record.label);
   return result;
 }
 
@@ -78,6 +85,24 @@ TEST(PacketLabels, HttpHasItsRequestLineAndItsStatus) {
 TEST(PacketLabels, PostgresqlHasItsStatementsAlsoIfTheyWerePreparedEarlier) {
   EXPECT_EQ(labels_of(postgresql_talk), (Labels{"startup", "BEGIN", "SELECT $1", "SELECT $1",
                                                 "SELECT $1", "SELECT 1", "NOTICE"}));
+}
+
+TEST(PacketLabels, OnlyTheSegmentThatExecutesAStatementStandsForIt) {
+  std::vector<bool> are_parts;
+  for (const PacketRecord& record : records_of(postgresql_talk))
+    are_parts.push_back(record.is_part);
+  EXPECT_THAT(are_parts, testing::ElementsAre(false, false, true, true, false, false, false));
+}
+
+TEST(PacketLabels, StatementsDifferBeyondTheEndOfTheirLabelsButNotInTheirValues) {
+  const auto query = [](const std::string& condition) {
+    return postgresql('Q', "SELECT " + std::string(80, 'x') + " WHERE " + condition + '\0');
+  };
+  const std::vector<PacketRecord> records =
+      records_of({postgresql_talk.front(), query("id = 1"), query("id = 22"), query("name = 'a'")});
+  EXPECT_EQ(records[1].label, records[3].label);
+  EXPECT_EQ(records[1].statement, records[2].statement);
+  EXPECT_NE(records[1].statement, records[3].statement);
 }
 
 TEST(PacketLabels, MysqlHasItsStatementsAndErrors) {

@@ -1,4 +1,4 @@
-// What becomes of segments, and which requests of a load can be copied.
+// What becomes of segments, and which requests of a load can race.
 #include "bruit/workbench/nodes/segments/segment_faults.h"
 
 #include <gmock/gmock.h>
@@ -15,12 +15,15 @@ using namespace std::chrono_literals;
 using Action = StrikeSegment::Action;
 using core::Duration;
 using core::Time;
+using Flaw = SegmentObservations::Race::Flaw;
 using Kind = sandbox::WirePacket::Kind;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
 constexpr std::string_view post = "POST /a HTTP/1.1\r\nContent-Length: 4\r\n\r\nbody";
 constexpr std::string_view created = "HTTP/1.1 201 Created\r\nContent-Length: 0\r\n\r\n";
+constexpr std::string_view next = "PUT /b HTTP/1.1\r\nContent-Length: 0\r\n\r\n";
+constexpr std::string_view conflict = "HTTP/1.1 409 Conflict\r\nContent-Length: 0\r\n\r\n";
 constexpr std::uint64_t copy_connection = 99;
 
 // The load talks to host 1.
@@ -35,6 +38,9 @@ class SegmentFaultsTest : public testing::Test, public sandbox::Segments {
     calls.emplace_back(bytes);
   }
   void close_client(std::uint64_t /*connection*/) override {}
+  void answer(std::uint64_t /*connection*/, std::string_view bytes, bool closes) override {
+    calls.push_back("answer " + std::string(bytes) + (closes ? " and close" : ""));
+  }
 
   SegmentFaultsTest() { faults.set_phase(SegmentFaults::Phase::load); }
 
@@ -62,10 +68,22 @@ class SegmentFaultsTest : public testing::Test, public sandbox::Segments {
     faults.on_arrival(reply, now);
     faults.act(*this, now);
   }
+  // The load's first request overlaps `next`, which gets this reply.
+  void overlap(std::string_view first_reply, std::string_view second_reply) {
+    faults.set_next_request(WholeRequest{"PUT /b", {}, std::string(next), false, true});
+    faults.add(OverlapRequests{{0, 1}}, now);
+    ask(post);
+    faults.act(*this, now);
+    answer_copy("", Kind::accept);
+    answer(first_reply);
+    calls.clear();
+    answer_copy(second_reply);
+  }
+  SegmentObservations::Race race() const { return faults.observations(Time()).race.value(); }
   std::vector<std::string> requests() const {
     std::vector<std::string> all;
     for (const LoadRequest& each : faults.observations(Time()).requests) {
-      all.push_back(each.label + " " + std::to_string(each.status));
+      if (!each.only_reads) all.push_back(each.label + " " + std::to_string(each.status));
     }
     return all;
   }
@@ -126,10 +144,10 @@ TEST_F(SegmentFaultsTest, BothRequestsLeaveTogetherAndTheLoadWaitsForBothReplies
   answer_copy("", Kind::accept);
   EXPECT_THAT(calls, ElementsAre("open", "release", post));
   EXPECT_TRUE(answer(created).is_held);
+  EXPECT_TRUE(faults.holds_load());
   answer_copy("HTTP/1.1 503 Busy\r\nRetry-After: 1\r\nContent-Length: 0\r\n\r\n");
   EXPECT_THAT(calls, ElementsAre("open", "release", post, "release"));
-  const SegmentObservations::Race race = faults.observations(Time()).race.value();
-  EXPECT_EQ(std::tuple(race.original.status, race.copy.status, race.copy.has_retry_after),
+  EXPECT_EQ(std::tuple(race().original.status, race().other.status, race().other.has_retry_after),
             std::tuple(201U, 503U, true));
 }
 
@@ -137,10 +155,108 @@ TEST_F(SegmentFaultsTest, AControlKeepsTheTwoRequestsApart) {
   faults.add(StrikeSegment{{0, 1}, 1, Action::copy_last}, now);
   EXPECT_FALSE(ask(post).is_held);
   EXPECT_TRUE(answer(created).is_held);
-  EXPECT_EQ(faults.act(*this, now), now + StrikeSegment::request_gap);
+  EXPECT_EQ(faults.act(*this, now), now + request_gap);
   EXPECT_THAT(calls, IsEmpty());
-  faults.act(*this, now + StrikeSegment::request_gap);
+  faults.act(*this, now + request_gap);
   EXPECT_THAT(calls, ElementsAre("open"));
+}
+
+TEST_F(SegmentFaultsTest, ARehearsalFindsTheNextRequestAndChangesNothing) {
+  faults.add(OverlapRequests{{0, 1}}, now);
+  EXPECT_FALSE(ask(post).is_held);
+  EXPECT_FALSE(answer(created).is_held);
+  EXPECT_FALSE(faults.next_request());
+  ask(next);
+  EXPECT_EQ(faults.next_request().value().bytes, next);
+}
+
+TEST_F(SegmentFaultsTest, TheLoadGetsTheKeptReplyWhenItSendsItsNextRequest) {
+  overlap(created, created);
+  EXPECT_FALSE(faults.holds_load());
+  EXPECT_TRUE(ask(next.substr(0, 9)).is_swallowed);
+  EXPECT_TRUE(ask(next.substr(9)).is_swallowed);
+  faults.act(*this, now);
+  EXPECT_THAT(calls, ElementsAre("release", "answer " + std::string(created)));
+  EXPECT_TRUE(race().was_claimed);
+  EXPECT_FALSE(ask(next).is_swallowed);
+}
+
+TEST_F(SegmentFaultsTest, AnOverlapIsVoidIfTheLoadGoesOnWithAnotherRequest) {
+  overlap(created, created);
+  ask(post);
+  EXPECT_EQ(race().flaw, Flaw::other_request);
+}
+
+TEST_F(SegmentFaultsTest, ARequestThatTheOverlapHasRefusedIsSentAgain) {
+  overlap(conflict, created);
+  faults.act(*this, now += request_gap);
+  answer_copy("", Kind::accept);
+  EXPECT_TRUE(faults.holds_load());
+  answer_copy(created);
+  EXPECT_THAT(calls, ElementsAre("open", post, "answer " + std::string(created), "release"));
+  EXPECT_EQ(std::pair(race().original.first_status, race().original.status), std::pair(409U, 201U));
+}
+
+TEST_F(SegmentFaultsTest, TheLaterRequestLeavesWhileASegmentOfTheEarlierIsHeld) {
+  faults.set_next_request(WholeRequest{"PUT /b", {}, std::string(next)});
+  faults.add(OverlapRequests{.link = {0, 1}, .hold = {{{1, 2}, 2, 9ms}}, .is_reversed = true}, now);
+  EXPECT_TRUE(ask(post).is_held);
+  faults.act(*this, now);
+  answer_copy("", Kind::accept);
+  sandbox::WirePacket call{.kind = Kind::data, .from = 1, .to = 2, .bytes = "x", .order = 7};
+  call.connection = 5;
+  EXPECT_EQ(faults.on_send(call, {}).delay, 0ms);
+  faults.act(*this, now);
+  EXPECT_THAT(calls, ElementsAre("open", next));
+  EXPECT_EQ(faults.on_send(call, {}).delay, 9ms);
+  faults.act(*this, now);
+  EXPECT_THAT(calls, ElementsAre("open", next, "release"));
+  answer(created);
+  answer_copy("HTTP/1.1 504 Timeout\r\nContent-Length: 0\r\n\r\n");
+  EXPECT_EQ(race().flaw, Flaw::deadline);
+}
+
+TEST_F(SegmentFaultsTest, ARequestWithANewCookieOrIdentifierNeedsThePreviousReply) {
+  const auto needs = [&](const std::string& first, const std::string& fields,
+                         const std::string& second) {
+    ask(first + " HTTP/1.1\r\nContent-Length: 0\r\n\r\n");
+    answer("HTTP/1.1 200 OK\r\nContent-Length: 8\r\n" + fields + "\r\n{\"id\":1}");
+    ask(second + "\r\n\r\n");
+    answer(created);
+    return faults.observations(Time()).requests.back().needs_previous_reply;
+  };
+  EXPECT_TRUE(needs("POST /items", "", "PUT /items/1 HTTP/1.1"));
+  EXPECT_FALSE(needs("POST /items", "", "PUT /items/8 HTTP/1.1"));
+  EXPECT_FALSE(needs("GET /items", "", "PUT /items/1 HTTP/1.1"));
+  EXPECT_FALSE(needs("POST /items/1", "", "PUT /items/1 HTTP/1.1"));
+  EXPECT_TRUE(needs("GET /", "Set-Cookie: s=a; Path=/\r\n", "PUT /b HTTP/1.1\r\nCookie: s=a"));
+}
+
+TEST_F(SegmentFaultsTest, ARefusedRequestNeverArrivesAndIsAnsweredWhenItIsWhole) {
+  faults.add(StrikeSegment{{0, 1}, 1, Action::refuse}, now);
+  EXPECT_TRUE(ask(post.substr(0, 40)).is_swallowed);
+  faults.act(*this, now);
+  EXPECT_THAT(calls, IsEmpty());
+  EXPECT_TRUE(ask(post.substr(40)).is_swallowed);
+  faults.act(*this, now);
+  ASSERT_THAT(calls, ElementsAre(testing::EndsWith("} and close")));
+  HttpReader reader(HttpReader::Direction::replies);
+  reader.add(calls.front().substr(7));
+  const HttpMessage reply = reader.next().value();
+  EXPECT_EQ(reply.status, 503);
+  EXPECT_THAT(reply.values, testing::EndsWith("\"}"));
+}
+
+TEST_F(SegmentFaultsTest, OnlyAnHttpRequestIsRefused) {
+  faults.add(StrikeSegment{{0, 1}, 1, Action::refuse}, now);
+  EXPECT_FALSE(ask("*1\r\n$4\r\nPING\r\n").is_swallowed);
+}
+
+TEST_F(SegmentFaultsTest, AForgottenConnectionCanGoSilent) {
+  faults.add(RepeatLoad{.rest = 400s, .forgets = true, .drops = true});
+  faults.set_phase(SegmentFaults::Phase::rest);
+  const sandbox::SendPlan plan = ask("a", 400s);
+  EXPECT_TRUE(plan.silences && !plan.is_refused);
 }
 
 TEST_F(SegmentFaultsTest, OnlyAConnectionThatWasIdleDuringTheRestIsForgotten) {
