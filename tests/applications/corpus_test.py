@@ -16,6 +16,7 @@ from examples_test import DATE, EXAMPLES, INHERITED_VARIABLES
 CORPUS = Path(__file__).resolve().parent / "corpus"
 SEEDS = (1, 2, 3)
 OPENING_TESTS_MAX = 15
+FOUND_AFTER = {}  # by application, with the first seed; rounds_test.py then need not search again
 
 
 class CorpusCase:
@@ -28,15 +29,18 @@ class CorpusCase:
             shutil.copy(EXAMPLES / "payments" / script, self.directory)
         self.directory.chmod(0o755)  # Root runs PostgreSQL as nobody.
 
-    def bruit(self, command, name, *arguments, status, release="faulty"):
+    def bruit(self, command, name, *arguments, status, release="faulty", program="BRUIT"):
         environment = {each: os.environ[each] for each in INHERITED_VARIABLES if each in os.environ}
         environment |= self.environment(release)
-        ended = subprocess.run([os.environ["BRUIT"], command, *map(str, arguments), "--app", f"{name}.toml",
+        ended = subprocess.run([os.environ[program], command, *map(str, arguments), "--app", f"{name}.toml",
                                 "--date", DATE, "--json", "-"],
                                cwd=self.directory, env=environment, capture_output=True, text=True)
         self.output = ended.stderr
         self.assertEqual(ended.returncode, status, self.output)
-        return json.loads(ended.stdout)
+        results = json.loads(ended.stdout)
+        if command == "hunt" and arguments[:2] == ("--seed", SEEDS[0]) and results["found"]:
+            FOUND_AFTER.setdefault(name, results["found_after"])
+        return results
 
 
 class Corpus(CorpusCase, unittest.TestCase):

@@ -1,0 +1,96 @@
+"""What a default round costs, how soon it finds the known bugs, and that it accuses no correct application.
+
+scripts/check-applications provides the programs. The figures of release 0.9.0 are those of seed 1.
+"""
+import os
+import statistics
+import sys
+import unittest
+
+from corpus_test import CORPUS, FOUND_AFTER, CorpusCase
+from examples_test import EXAMPLES, cpu_seconds
+from races_test import IDLE
+
+ROUND_SIZES_OF_0_9 = {"shop": 149, "signup": 144, "jobs": 294, "lock": 155, "payments": 0}
+FOUND_AFTER_IN_0_9 = {
+    "corpus": {"bee-queue": 2, "bullmq": 2, "postgres-js": 2, "socketio-postgres-adapter": 2, "redis-sentinel": 3,
+               "beanstalkd": 5, "knex-migration": 31, "registry-tag": 27},
+    "races": {"passport-redirect": 8, "bull-finished": 17, "job-before-commit": 9, "double-top-up": 10,
+              "find-or-create": 18, "eventsource-split": 6, "stale-cache-fill": 38, "knex-idle": 19,
+              "nginx-keep-alive": 62},
+}
+FLAGS = {"beanstalkd": ["--kinds", "power-cut"], "knex-idle": IDLE, "nginx-keep-alive": IDLE}
+
+
+def show(text):
+    print(f"[{text}]", end=" ", file=sys.stderr, flush=True)
+
+
+class RoundCase(CorpusCase):
+    files = CORPUS
+
+    def use(self, files):
+        self.files = files
+        self.setUp()
+
+    def environment(self, release):
+        packages = release if self.files == CORPUS else "races"
+        return {"NODE_PATH": f"{os.environ['CORPUS_PACKAGES']}/{packages}/node_modules",
+                "BUG": "none" if release == "fixed" else "some"}
+
+    def clean_round(self, name, **options):
+        results = self.bruit("hunt", name, "--seed", 1, status=0, release="fixed", **options)
+        self.assertEqual(results["application"]["finished_rounds"], 1, self.output)
+        return results
+
+
+class Costs(RoundCase, unittest.TestCase):
+    def test_the_rounds_of_the_examples_have_at_most_half_as_many_tests_more(self):
+        size = 0
+        for name in ROUND_SIZES_OF_0_9:
+            self.use(EXAMPLES / name)
+            # The first test tells how many the round may have.
+            results = self.bruit("hunt", "bruit", "--seed", 1, "--tests", 1, status=2, release="fixed")
+            size += results["application"]["round_size"]
+        show(f"up to {size} tests, against {sum(ROUND_SIZES_OF_0_9.values())}")
+        self.assertLessEqual(size, 1.5 * sum(ROUND_SIZES_OF_0_9.values()))
+
+    @unittest.skipUnless("OLD_BRUIT" in os.environ, "OLD_BRUIT names no program to compare with")
+    def test_they_take_at_most_twice_the_cpu_time(self):
+        seconds = {"OLD_BRUIT": 0, "BRUIT": 0}
+        for name in ROUND_SIZES_OF_0_9:
+            for program in seconds:
+                self.use(EXAMPLES / name)
+                before = cpu_seconds()
+                self.clean_round("bruit", program=program)
+                seconds[program] += cpu_seconds() - before
+        show(f"{seconds['BRUIT']:.0f} s, against {seconds['OLD_BRUIT']:.0f} s")
+        self.assertLessEqual(seconds["BRUIT"], 2 * seconds["OLD_BRUIT"])
+
+    def test_the_known_bugs_need_at_most_twice_as_many_tests_in_the_median(self):
+        ratios = []
+        for folder, counts in FOUND_AFTER_IN_0_9.items():
+            self.use(CORPUS.parent / folder)
+            for name, count in counts.items():
+                if name not in FOUND_AFTER:
+                    FOUND_AFTER[name] = self.bruit("hunt", name, "--seed", 1, "--shrink-tests", 0,
+                                                   *FLAGS.get(name, []), status=1)["found_after"]
+                ratios.append(FOUND_AFTER[name] / count)
+        show(f"median {statistics.median(ratios):.2f}, worst {max(ratios):.2f}")
+        self.assertLessEqual(statistics.median(ratios), 2)
+
+
+class NoFalseAlarm(RoundCase, unittest.TestCase):
+    def test_in_four_corrected_applications(self):
+        self.use(CORPUS.parent / "races")
+        for name in "bull-finished", "double-top-up", "eventsource-split", "stale-cache-fill-in-turn":
+            with self.subTest(name):
+                self.clean_round(name)
+
+    def test_in_correct_apis_that_could_be_misjudged(self):
+        self.use(CORPUS.parent / "correct")
+        for name, words in [("conflicts", "Nothing found"), ("cookie", "needs the first reply"),
+                            ("deadline", "had status 503"), ("single-load", "The load cannot be repeated")]:
+            with self.subTest(name):
+                self.clean_round(name)
+                self.assertIn(words, self.output)
