@@ -1,4 +1,4 @@
-"""The recipes of docs/agent/recipes.md, and the README's example.
+"""The recipes of docs/agent/recipes.md, the agent's first steps, and the README's example.
 
 ./check --all unpacks fail2ban and nginx into the directory that BRUIT_UNPACKED names.
 """
@@ -387,6 +387,40 @@ class Others(AgentTest):
             wait_for(file.exists)
             b.cli(*ending)
             wait_for(lambda: not file.exists())
+
+
+@unittest.skipUnless(shutil.which("redis-cli"), "needs redis-cli")
+class FirstSteps(AgentTest):
+    def test_two_agents_share_messages_and_keys(self):
+        script = recipe("agent/README.md", "first steps").replace("\\\n", "")
+        for port in "7401", "7402":
+            script = script.replace(f":{port} ", f":{self.reserve_port()} ")
+        keygen, run_a, run_b, subscribe, *others = script.splitlines()
+        environment = dict(os.environ, PATH=f"{os.path.dirname(AGENT)}:{os.environ['PATH']}")
+
+        def run(command):
+            return subprocess.run(command, shell=True, cwd=self.directory, env=environment, stdout=subprocess.PIPE,
+                                  text=True, timeout=PATIENCE, check=True).stdout
+
+        def start(command, log):
+            self.spawn("sh", "-c", "exec " + command, env=environment, log=self.directory / log)
+
+        run(keygen)
+        start(run_a, "a.log")
+        start(run_b, "b.log")
+        for name in "ab":
+            wait_for(lambda: self.cli("list", "--socket", f"{name}.sock", check=False).returncode == 0, "the keys")
+        # A subscriber from now would race with the publishers.
+        start(subscribe + " --from start", "subscriber.log")
+        start(recipe("agent/topics.md", "exec"), "exec.log")
+        start(recipe("agent/keys.md", "watch"), "watch.log")
+        *writes, get = others
+        for command in writes:
+            run(command)
+        for name in "subscriber.log", "purged.txt":
+            wait_for(lambda: self.lines(name) == ["/index.html", "/news.html"], name)
+        wait_for(lambda: self.lines("bans.txt") == ["ban:203.0.113.7\tspam"], "the ban")
+        self.assertEqual(run(get), "spam\n")
 
 
 class Readme(AgentTest):
