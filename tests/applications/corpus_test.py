@@ -1,6 +1,6 @@
 """Searches the applications of corpus/, each of which has a bug of a real library or server.
 
-scripts/check-applications provides their programs. docs/workbench/real-bugs.md describes the bugs.
+scripts/check-applications provides their programs. README.md describes the bugs.
 """
 import json
 import os

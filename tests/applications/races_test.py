@@ -1,6 +1,6 @@
 """Searches the applications of races/, each of which has a race in a real library or in a common use of one.
 
-scripts/check-applications provides their programs. docs/workbench/real-bugs.md describes the bugs.
+scripts/check-applications provides their programs. README.md describes the bugs.
 """
 import os
 import sys
