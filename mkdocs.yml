@@ -50,6 +50,7 @@ nav:
           - workbench/servers.md
       - Searches and findings:
           - workbench/hunt.md
+          - workbench/inspect.md
           - workbench/continuous-integration.md
           - workbench/virtual-time.md
           - workbench/mac-and-windows.md

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from selenium.webdriver.common.by import By
 
-from browser import console_errors, frame, open_browser, open_report
+from browser import console_errors, frame, open_browser, open_report, set_viewport
 
 BRUIT = os.path.abspath(sys.argv.pop(1))
 FAILING = Path(__file__).resolve().parents[1] / "virtual_time/nodes/failing.py"
@@ -58,7 +58,7 @@ class FailureTest(unittest.TestCase):
                           ".map((row) => [...row.cells].map((cell) => cell.textContent))")
 
     def open_application(self, file, *faults):
-        (self.folder / "faults.txt").write_text("\n".join(["scenario 7", *faults, ""]))
+        (self.folder / "faults.txt").write_text("\n".join(["scenario 8", *faults, ""]))
         self.bruit("test", "--app", file, "--seed", 1, "--schedule", "faults.txt")
 
     def test_the_report_of_an_application_opens_on_the_packets_around_the_fault(self):
@@ -82,6 +82,34 @@ class FailureTest(unittest.TestCase):
         self.assertIn('HTTP/1.1" 200', str(self.rows("line")))
         self.driver.find_element(By.CSS_SELECTOR, "#steps .bad").click()
         self.assertIn("the check did not pass", self.rows("named")[0][2])
+
+    def assert_first_screens_have(self, *texts):
+        self.addCleanup(set_viewport, self.driver, 1280, 900)
+        for width, height in (390, 844), (1366, 650):
+            set_viewport(self.driver, width, height)
+            for text in texts:
+                self.assertIn(text, self.value("document.querySelector('#gist').textContent"))
+            self.assertTrue(self.value("[...document.querySelectorAll('#gist dd')]"
+                                       ".every((each) => each.scrollHeight <= each.clientHeight)"))
+            self.assertLess(self.value("document.querySelector('#spacetime').getBoundingClientRect().bottom"), height)
+            self.assertEqual(self.value("document.documentElement.scrollWidth"), width)
+            yield
+
+    def test_the_first_screen_has_the_failing_test_and_the_request_in_flight(self):
+        self.open_application(shutil.copytree(SHOP, self.folder / "shop"), "0s kill warehouse",
+                              "100ms restart warehouse")
+        for _ in self.assert_first_screens_have("test_each_order_of_the_shop_is_shipped", '"POST /order-'):
+            self.assertIn("kill warehouse", self.value("bruit.spaceTime.stats.labels"))
+        self.assertTrue(self.value("document.querySelector('#back').hidden"))
+
+    def test_the_requests_of_a_race_have_labels_of_their_own(self):
+        self.open_application(shutil.copytree(SHOP.with_name("signup"), self.folder / "signup"),
+                              "0s race test -> api segment 1")
+        for _ in self.assert_first_screens_have("test_a_second_sign_up_creates_no_account", "sent a copy"):
+            self.assertEqual(sorted(self.value("bruit.spaceTime.stats.labels")[:2]),
+                             ["the copy: POST /signup/ada", "the original: POST /signup/ada"])
+        self.assertLessEqual(set(self.value("bruit.data.types.map((each) => each.name)")),
+                             {"GET accounts", "POST accounts", "POST signup", "OK", "body", "refused"})
 
     def test_a_power_cut_is_in_view_after_a_sync_and_its_losses_are_among_the_reasons(self):
         (self.folder / "bruit.toml").write_text(

@@ -182,6 +182,40 @@ class ServeTest(LivePageTests, unittest.TestCase):
         self.driver.find_element(By.LINK_TEXT, "Open the report").click()
         wait_for(self.driver, "document.documentElement.dataset.ready === 'true'", 30)
         self.assertEqual(self.js("self.origin"), "null")
+        self.driver.find_element(By.LINK_TEXT, "All runs").click()
+        wait_for(self.driver, "document.querySelectorAll('table.runs tbody tr').length === 2")
+
+    def find_bug_in_application(self):
+        """Adds the finding of a search to the store, and a run of `bruit test`."""
+        project = os.path.join(self.enterContext(tempfile.TemporaryDirectory()), "ledger")
+        os.mkdir(project)
+        with open(os.path.join(project, "bruit.toml"), "w", encoding="utf-8") as file:
+            file.write('load = "sleep 1; echo > done"\ncheck = "cat done"\n')
+        for command, folder in ("hunt", "hunt"), ("test", "application"):
+            self.addCleanup(shutil.rmtree, os.path.join(self.folder.name, folder), ignore_errors=True)
+            ended = subprocess.run([os.path.abspath(shutil.which(BRUIT)), command, "--seed", "1", "--store",
+                                    self.folder.name], cwd=project, capture_output=True, text=True, check=False)
+            if "is unavailable" in ended.stderr or "are unavailable" in ended.stderr:
+                self.skipTest(ended.stderr)
+
+    def test_names_applications_and_tells_valid_runs_from_invalid_ones(self):
+        self.find_bug_in_application()
+        self.addCleanup(set_viewport, self.driver, 1366, 900)
+        set_viewport(self.driver, 390, 844)
+        self.open("/")
+        wait_for(self.driver, "document.querySelectorAll('tbody tr').length === 4")
+        self.assertIn("bruit replay", self.text("tbody"))
+        self.assertEqual(self.js("document.documentElement.scrollWidth"), 390)
+        self.assertEqual(self.text("td[data-head=Program]"), "ledger")
+        for box in self.driver.find_elements(By.CSS_SELECTOR, "tbody input")[:2]:
+            box.click()
+        box = self.driver.find_element(By.ID, "filter")
+        box.send_keys("valid")
+        wait_for(self.driver, "document.querySelectorAll('tbody tr').length === 3")
+        self.assertNotIn("INVALID", self.text("tbody"))
+        self.driver.find_element(By.ID, "submit").click()
+        wait_for(self.driver, "document.querySelector('#comparison thead')")
+        self.assertEqual(len(re.findall(r"ledger\s+seed \d+, 20", self.text("thead"))), 2)
 
     def test_asks_for_the_latest_change_only_while_one_is_simulated(self):
         self.start()

@@ -67,6 +67,52 @@ TEST(PacketMessages, LastFromTheirSendingToTheirArrival) {
   EXPECT_EQ(first.sent_meanwhile, 1);
 }
 
+TEST(PacketMessages, JoinABodyWithItsHeaderAndNeverMakeItAType) {
+  using std::chrono::microseconds;
+  RunRecord record;
+  record.nodes = {"api", "db"};
+  const auto reply = [](int at, std::uint64_t connection, std::string label) {
+    return PacketRecord{.at = microseconds(at),
+                        .from = 1,
+                        .size = 14,
+                        .is_reply = true,
+                        .words = "ada ada",
+                        .sent = microseconds(at),
+                        .connection = connection,
+                        .label = std::move(label)};
+  };
+  const std::vector packets{reply(1, 7, "200 OK"), reply(2, 9, "200 OK"), reply(3, 7, ""),
+                            reply(5'000, 9, "")};
+  replace_messages_by_packets(packets, {}, record);
+  ASSERT_EQ(record.messages.size(), 3);
+  EXPECT_EQ(record.body_of(0), "200 OK ada ada [14 bytes]");
+  EXPECT_EQ(record.types.at(record.messages[2].type).name, "body");
+  EXPECT_EQ(record.packet_details.at(2).connection, 2);
+}
+
+TEST(PacketMessages, BelongToAHandshakeUntilTheFirstStatementUnlessTheyAreErrors) {
+  RunRecord record;
+  record.nodes = {"api", "db"};
+  std::vector<PacketRecord> packets;
+  const auto converse = [&](std::uint64_t connection, bool is_reply, const auto&... labels) {
+    for (const char* const label : {static_cast<const char*>(labels)...}) {
+      packets.push_back({.from = is_reply ? 1U : 0U,
+                         .to = is_reply ? 0U : 1U,
+                         .is_reply = is_reply,
+                         .connection = connection,
+                         .label = label});
+      is_reply = !is_reply;
+    }
+  };
+  converse(1, true, "greeting", "authentication", "OK", "COMMIT", "OK", "quit");
+  converse(2, false, "startup", "", "startup", "FATAL: too many clients");
+  converse(3, false, "CLIENT SETINFO; CLIENT SETINFO", "OK", "CLIENT SETINFO; GET a", "OK");
+  replace_messages_by_packets(packets, {}, record);
+  std::string marks;
+  for (const Message& message : record.messages) marks += message.is_heartbeat ? 'h' : '-';
+  EXPECT_EQ(marks, "hhh--hhhh-hh--");
+}
+
 // The packet arrived 10.6 microseconds after the first second, and its line has rounded that time.
 TEST(PacketMessages, PrecedeALogLineOfTheSameInstant) {
   const RunRecord record = record_with_packet(

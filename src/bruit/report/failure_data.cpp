@@ -72,6 +72,14 @@ void write_interval(JsonObject& page, const Failure& failure, const RunRecord& r
   });
 }
 
+void write_packet_details(JsonObject& page, const RunRecord& record) {
+  const std::vector<PacketDetail>& details = record.packet_details;
+  JsonObject columns(page.member("packets"));
+  columns.column("connection", details, [](const PacketDetail& each) { return each.connection; });
+  columns.column("role", details, [](const PacketDetail& each) { return int(each.role); });
+  columns.column("reply", details, [](const PacketDetail& each) { return each.is_reply; });
+}
+
 }  // namespace
 
 void write_failure_data(JsonObject& page, const RunRecord& record) {
@@ -79,6 +87,8 @@ void write_failure_data(JsonObject& page, const RunRecord& record) {
   if (const auto failure = find_failure(record)) write_interval(page, *failure, record, lanes);
   if (!record.replay.empty()) page.text("replay", record.replay);
   if (!record.replay_finding.empty()) page.text("replay_finding", record.replay_finding);
+  if (!record.first_fault.empty()) page.text("first_fault", record.first_fault);
+  write_packet_details(page, record);
   JsonObject log(page.member("log"));
   log.column("at", record.log,
              [steps = Steps()](const LogLine& line) mutable { return steps(page_time(line.at)); });

@@ -21,6 +21,7 @@
 #include "bruit/report/failure.h"
 #include "bruit/report/known_values.h"
 #include "bruit/report/messages/body_values.h"
+#include "bruit/report/messages/file_calls.h"
 #include "bruit/report/messages/heartbeats.h"
 #include "bruit/report/messages/irregular_deliveries.h"
 #include "bruit/report/messages/packet_log.h"
@@ -419,16 +420,19 @@ std::optional<Duration> later_start(const RunRecord& record, const Bounds& bound
   return std::chrono::seconds(second);
 }
 
-std::vector<PacketRecord> packets_of(const fs::path& run, RunRecord& record) {
+void read_events_of_application(const fs::path& run, const Bounds& bounds, RunRecord& record) {
   std::optional<TestRecord> stored = read_record_file(run);
   if (!stored) {
     std::ifstream log(run / "packets.log");
-    return read_packet_log(log, record);
+    return replace_messages_by_packets(read_packet_log(log, record), bounds, record);
   }
   std::erase_if(stored->seen.packets, [&](const PacketRecord& packet) {
     return std::max(packet.from, packet.to) >= record.nodes.size();
   });
-  return std::move(stored->seen.packets);
+  replace_messages_by_packets(stored->seen.packets, bounds, record, stored->seen.segments.race);
+  record.file_calls = file_calls_of(stored->seen.disks, record);
+  const std::vector<std::string>& faults = stored->verdict.story.faults;
+  if (!faults.empty()) record.first_fault = faults.front();
 }
 
 // Reads all files of a run's directory but the history.
@@ -453,8 +457,7 @@ void read_results_and_trace(const fs::path& run, const Bounds& bounds, RunRecord
       read_trace_file(run / name, later, record);
     }
     read_log(run / timed_log_name, record);
-    if (record.is_of_application())
-      replace_messages_by_packets(packets_of(run, record), bounds, record);
+    if (record.is_of_application()) read_events_of_application(run, bounds, record);
     return;
   }
 }

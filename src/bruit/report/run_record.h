@@ -48,7 +48,7 @@ struct Message {
   std::uint32_t to = a_client;
   std::uint32_t type = 0;  // a position in RunRecord::types
   Fate fate = Fate::under_way;
-  bool is_heartbeat = false;  // as in heartbeats.h
+  bool is_heartbeat = false;  // as in heartbeats.h; in an application, a database's handshake
   bool is_duplicated = false;  // the network delivered it more than once
 
   bool between_nodes() const { return from != a_client && to != a_client; }
@@ -66,6 +66,23 @@ struct IrregularDelivery {
   bool met_pause = false;  // `at` is then the end of the receiver's pause
 
   bool is_overtaken() const { return overtaken_by != no_message; }
+};
+
+// What a message of an application has beyond that of a node.
+struct PacketDetail {
+  enum class Role : std::uint8_t { none, original, copy };  // in a race: its request or its reply
+
+  std::uint32_t connection = 0;  // counted from 1 in the order of their first messages; 0 for UDP
+  Role role = Role::none;
+  bool is_reply = false;
+};
+
+// One or several equal calls in a row with which a host has changed or synced a file.
+struct FileCall {
+  Duration at{};  // of the first
+  std::uint32_t node = 0;
+  std::string text;  // "write() of log"
+  std::uint64_t count = 1;
 };
 
 struct MessageType {
@@ -122,6 +139,10 @@ struct RunRecord {
   // Ascending by message, and for each message by time.
   std::vector<IrregularDelivery> irregular_deliveries;
   std::vector<MessageType> types;
+  // These three belong to an application.
+  std::vector<PacketDetail> packet_details;  // by message
+  std::vector<FileCall> file_calls;          // by time
+  std::string first_fault;                   // what the verdict tells about it; may be empty
   // Of messages[i], on one line: bodies[body_ends[i - 1], body_ends[i]), a line break at its end.
   std::string bodies;
   std::vector<std::size_t> body_ends;

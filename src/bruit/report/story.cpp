@@ -25,6 +25,7 @@
 #include "bruit/report/failure.h"
 #include "bruit/report/fault_bands.h"
 #include "bruit/report/messages/carriers.h"
+#include "bruit/report/messages/file_calls.h"
 #include "bruit/report/messages/irregular_deliveries.h"
 #include "bruit/report/messages/stale_replies.h"
 #include "bruit/report/messages/suspect_deliveries.h"
@@ -54,6 +55,7 @@ struct Line {
   std::uint32_t node = a_client;  // at which it happens
   std::uint32_t peer = a_client;  // the other end of a message
   std::string_view note{};  // as in LogLine
+  bool is_file_call = false;
 };
 
 std::string_view end_name(const RunRecord& record, std::uint32_t end) {
@@ -94,14 +96,28 @@ std::string fate_of(const RunRecord& record, std::size_t index, bool has_failed)
   return arrivals.empty() ? "STALE" : "STALE, " + arrivals;
 }
 
+// "LOST, #3, the copy"
+std::string describe_packet(const PacketDetail& detail, std::string_view fate) {
+  using Role = PacketDetail::Role;
+  std::string text(fate);
+  if (detail.connection == 0) return text;
+  text += fmt::format("{}#{}", text.empty() ? "" : ", ", detail.connection);
+  if (detail.role == Role::none) return text;
+  return fmt::format("{}, {}the {}", text, detail.is_reply ? "to " : "",
+                     detail.role == Role::copy ? "copy" : "original");
+}
+
 std::string message_text(const RunRecord& record, std::size_t index, std::string_view route,
                          std::string_view fate) {
   const std::string_view body = record.body_of(index);
   const std::string said = record.is_of_application()
                                ? shortened(std::string(body))
                                : in_words(record.types[record.messages[index].type].name, body);
-  return fate.empty() ? fmt::format("{:<14}  {}", route, said)
-                      : fmt::format("{:<14}  {:<40}  {}", route, said, fate);
+  const std::string mark = index < record.packet_details.size()
+                               ? describe_packet(record.packet_details[index], fate)
+                               : std::string(fate);
+  return mark.empty() ? fmt::format("{:<14}  {}", route, said)
+                      : fmt::format("{:<14}  {:<40}  {}", route, said, mark);
 }
 
 Line line_of(const RunRecord& record, std::size_t index, bool has_failed) {
@@ -286,6 +302,26 @@ void add_log_lines(const RunRecord& record, std::vector<Line>& lines) {
   }
 }
 
+// They come first, because a crash follows the calls of its instant. Those near the first fault are
+// essential.
+void add_file_lines(const RunRecord& record, const std::optional<Failure>& failure,
+                    std::vector<Line>& lines) {
+  if (record.file_calls.empty()) return;
+  const std::size_t first = lines.size();
+  for (const FileCall& call : record.file_calls) {
+    lines.push_back({.at = call.at,
+                     .text = fmt::format("{:<14}  {}{}", record.nodes[call.node] + " file",
+                                         shortened(excerpt(call.text)),
+                                         call.count > 1 ? fmt::format(", {} times", call.count) : ""),
+                     .node = call.node,
+                     .is_file_call = true});
+  }
+  if (!failure) return;
+  for (const std::size_t i : file_calls_near_fault(record, failure->focus_from, failure->focus_to)) {
+    lines[first + i].is_essential = true;
+  }
+}
+
 // bruit notes each event of a disk in the node's log, and the verdict names the last ones again.
 void drop_notes_of_moments(const RunRecord& record, const Failure& failure, std::vector<Line>& lines) {
   const NodePositions positions(record);
@@ -305,6 +341,7 @@ std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>
                            bool with_logs, std::span<const std::size_t> suspects = {},
                            const std::set<std::size_t>& essential = {}) {
   std::vector<Line> lines;
+  if (with_logs) add_file_lines(record, failure, lines);
   // First, so that a fault stands before what it does at the same instant.
   for (const Note& fault : record.faults) {
     lines.push_back({.at = fault.at, .text = fault.text, .is_fault = true});
@@ -339,11 +376,13 @@ std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>
 // follows the first fault is told even if the failure shows much later.
 void focus_on_fault(const Failure& failure, std::size_t most, std::vector<Line>& lines) {
   std::erase_if(lines, [&](const Line& line) {
+    if (line.is_file_call) return !line.is_essential;
     if (line.at < Duration::zero() && failure.focus_from >= Duration::zero()) return true;
     return line.is_log && line.node == step_host && line.note.empty();
   });
   for (Line& line : lines) {
     if (most == 0 || line.at < failure.focus_from || line.at > failure.focus_to) continue;
+    if (line.is_heartbeat) continue;
     line.is_essential = true;
     --most;
   }
@@ -358,6 +397,11 @@ std::string hide_echoes(std::vector<Line>& lines, Echoes echoes) {
                      count == 1 ? "1 log line that only echoes a message is"
                                 : fmt::format("{} log lines that only echo a message are", count),
                      count == 1 ? "it" : "them");
+}
+
+std::string note_on_connections(const RunRecord& record) {
+  if (std::ranges::none_of(record.packet_details, &PacketDetail::connection)) return {};
+  return fmt::format("{:>10}  Packets with the same #number share a connection.\n", "");
 }
 
 // Faults concern all nodes, and are selected while they are in force.
@@ -517,10 +561,11 @@ std::string story_of(const RunRecord& record, std::size_t lines_most, Echoes ech
   std::vector<Line> lines = lines_of(record, failure, /*with_logs=*/failure.has_value(),
                                      suspect_deliveries(record, lines_most / 8), essential);
   if (failure && record.is_of_application()) focus_on_fault(*failure, lines_most / 2, lines);
+  const bool has_file_calls = std::ranges::any_of(lines, &Line::is_file_call);
   const std::string note_on_echoes = hide_echoes(lines, echoes);
   if (!note_on_echoes.empty()) --lines_most;
   const bool hides_heartbeats =
-      failure && lines.size() > lines_most &&
+      failure && (lines.size() > lines_most || record.is_of_application()) &&
       std::erase_if(lines, [](const Line& line) { return line.is_heartbeat; }) > 0;
   const std::vector<bool> told =
       failure ? choose_around(lines, lines_most - (hides_heartbeats ? 1 : 0), *failure)
@@ -544,10 +589,13 @@ std::string story_of(const RunRecord& record, std::size_t lines_most, Echoes ech
   }
   tell_gap();
   if (hides_heartbeats) {
-    story += fmt::format(
-        "{:>10}  Heartbeats, which repeat their link's last message, are hidden.\n", "");
+    story += fmt::format("{:>10}  {}\n", "",
+                         record.is_of_application()
+                             ? "The handshakes of databases are hidden."
+                             : "Heartbeats, which repeat their link's last message, are hidden.");
   }
-  return story + note_on_echoes;
+  if (has_file_calls) story += fmt::format("{:>10}  Only the file calls near the fault are listed.\n", "");
+  return story + note_on_connections(record) + note_on_echoes;
 }
 
 std::string whole_story_of(const RunRecord& record, const Selection& selection, Echoes echoes) {
@@ -556,6 +604,7 @@ std::string whole_story_of(const RunRecord& record, const Selection& selection, 
   const std::string note_on_echoes = hide_echoes(lines, echoes);
   std::string story;
   for (const Line& line : lines) story += with_time(line);
+  if (!lines.empty()) story += note_on_connections(record);
   return story + note_on_echoes;
 }
 

@@ -20,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/sandbox/inspection.h"
 #include "bruit/sandbox/outside_files.h"
 #include "bruit/sandbox/private_files.h"
 #include "bruit/sandbox/virtual_disk.h"
@@ -140,6 +141,11 @@ class Tracer {
   // Whether a program has synced a file, on a host or not.
   bool has_seen_sync() const;
 
+  // How often SIGSEGV, SIGBUS, SIGILL, SIGFPE or SIGABRT was about to end a process.
+  std::uint64_t crashes() const;
+  // While this is set, such a signal is not delivered, and its sandbox never runs a thread again.
+  void halt_at_crashes(bool halts);
+
   struct State;
 
  private:
@@ -184,6 +190,7 @@ class Sandbox {
     std::vector<std::string> command;
     std::string directory;
     std::function<void(std::string_view)> on_output;  // stdout and stderr together
+    Guest guest = Guest::none;                        // A guest has no `on_output`.
   };
 
   struct Options {
@@ -257,6 +264,16 @@ class Sandbox {
   std::string outside_wait() const;
   // Each distinct incident so far.
   const std::vector<Incident>& incidents() const;
+
+  UserWait user_wait() const;
+  // The tracer sees neither the keys nor the signals of a terminal. Call this regularly while a
+  // guest runs. It also excuses the CPU time that was used so far.
+  void note_user();
+  // The running processes, oldest first.
+  std::vector<ProcessEntry> processes() const;
+  // Writes an ELF core of one of them to an empty file, and leaves the process as it is. Throws
+  // std::runtime_error.
+  void write_core(pid_t real_id, int descriptor) const;
 
  private:
   struct State;

@@ -59,6 +59,12 @@ void Sandbox::set_preemption(double) {}
 void Sandbox::terminate() {}
 void Sandbox::start_server(Server) {}
 void Sandbox::end_server() {}
+UserWait Sandbox::user_wait() const { return {}; }
+void Sandbox::note_user() {}
+std::vector<ProcessEntry> Sandbox::processes() const { return {}; }
+void Sandbox::write_core(pid_t, int) const {}
+std::uint64_t Tracer::crashes() const { return 0; }
+void Tracer::halt_at_crashes(bool) {}
 void Sandbox::note_disk_change() {}
 std::string Sandbox::sync_in_progress() const { return {}; }
 bool Sandbox::has_had_disk_error() const { return false; }

@@ -177,6 +177,8 @@ struct HuntProgress : SearchSummary {
   // The first runaway, or else the first test with unread data, or else the first one that was
   // still running when the search ended.
   std::optional<StoppedTest> stopped;
+  // The first pilot of an application that has passed. Its outcome has only its folder.
+  std::optional<StoppedTest> baseline;
   // Sentences on what the search has tried too seldom to claim that it found nothing (coverage.h).
   std::vector<std::string> gaps;
   // The search has ended at its count of tests, so more time would not have extended it.

@@ -51,7 +51,13 @@ void Trials::receive(TestJobs::Done done) {
          {"it failed with warm starts, and passed without them. The later tests had none"}}};
     outcome = classify(std::move(outcome.record), {}, entry.trial.test, policy_);
   }
-  if (outcome.folder.empty()) jobs_.discard(done.folder);
+  const HuntCase& test = entry.trial.test;
+  if (!progress_.baseline && test.is_of_application() && is_pilot(test.stage) &&
+      test.scenario.faults.empty() && outcome.kind == TestOutcome::Kind::passed) {
+    progress_.baseline = {test, {.folder = done.folder}};
+  } else if (outcome.folder.empty()) {
+    jobs_.discard(done.folder);
+  }
   entry.trial.outcome = std::move(outcome);
   entry.has_ended = true;
 }

@@ -59,7 +59,7 @@ std::vector<terminal::CommandGuide> command_guides() {
        "bruit hunt merge parts/hunt-*-of-8.json\n"
        "# Write their findings to a directory of the project\n"
        "bruit hunt merge parts/hunt-*-of-8.json --findings findings\n"},
-      {"bruit replay", "--app --bin --server --tests --json --junit",
+      {"bruit replay", "--app --bin --server --inspect --tests --json --junit",
        "# Check a change against one finding\n"
        "bruit replay finding.txt --bin ./node.py\n"
        "# Run a directory of findings as a regression test\n"
@@ -138,6 +138,7 @@ std::vector<terminal::NamedFlags> flag_topics() {
       {"Applications",
        "--app --no-warm-starts --check-without-services --wait-for-check --end-outages-early "
        "--repeat-setup --check-at"},
+      {"Inspection", "--inspect --at --run --heal --gdb --core --process"},
       {"Execution",
        "--seed --seeds --jobs --test-count --shard --parts --sample --limit --keep-going "
        "--shrink-for --shrink-tests"},

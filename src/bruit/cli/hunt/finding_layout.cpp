@@ -95,7 +95,8 @@ std::string lay_out(const FindingLayout& finding, const terminal::Screen& screen
   }
   return text + terminal::fitted(finding.remarks, screen) + "\n" +
          terminal::with_verdict(finding.headline + "\n" + finding.doubt, finding.tone, screen) +
-         text_of_row(finding.next, /*shows_label=*/true, screen);
+         text_of_row(finding.next, /*shows_label=*/true, screen) +
+         text_of_row({"Inspect", finding.inspect_command, true}, /*shows_label=*/true, screen);
 }
 
 }  // namespace bruit::cli

@@ -26,6 +26,7 @@ struct FindingLayout {
   terminal::Tone tone = terminal::Tone::bad;
   std::string doubt{};  // why the headline may be wrong
   Row next{};
+  std::string inspect_command{};  // It may be empty.
 };
 
 // The first line of TestOutcome::why.

@@ -13,6 +13,7 @@
 #include "bruit/cli/hunt/hunt_folder.h"
 #include "bruit/cli/hunt/hunt_setup.h"
 #include "bruit/cli/hunt/replay_result.h"
+#include "bruit/cli/inspect/inspect_flags.h"
 
 namespace bruit::cli {
 
@@ -44,6 +45,9 @@ class FindingReplay {
 
   // Runs only the finding's own test, and keeps no file. See workbench::learn_identities().
   std::set<std::string> learn_identities();
+
+  // Stops the finding's own test for the user, and returns the exit status.
+  int inspect(const InspectRequest& request) const;
 
   bool has_same_search(const FindingReplay& other) const;
   const ReplayResult& result() const { return result_; }

@@ -23,7 +23,8 @@ struct HuntConclusion {
   const workbench::SavedFinding* finding = nullptr;  // set if the result has a find
   std::vector<std::string> subject{};                // as for keep_finding()
 
-  // Whether `folder` has what shows the result: a failure, or a test without a verdict.
+  // Whether `folder` has what shows the result: a failure, a test without a verdict, or else the
+  // baseline run of an application.
   bool keeps_run() const;
   // Whole lines on what the tests have reported, and without a finding on what they have tried.
   std::string summary(const terminal::Screen& screen = {}) const;

@@ -335,6 +335,16 @@ std::optional<std::string> HuntSetup::choose_time(workbench::HuntPlan& plan) con
   return obstacle;
 }
 
+workbench::ProgramSettings HuntSetup::program_settings(const workbench::HuntPlan& plan) const {
+  workbench::ProgramSettings settings = settings_of(request_, plan);
+  if (request_.application) return settings;
+  // The tests run in another directory.
+  const workbench::Program checked(request_.program, request_.arguments);
+  settings.path = checked.path();
+  settings.arguments = checked.arguments();
+  return settings;
+}
+
 std::unique_ptr<workbench::TestJobs> HuntSetup::make_jobs(const workbench::HuntPlan& plan,
                                                           const fs::path& folder) const {
   if (hunts_strategy()) {
@@ -364,13 +374,8 @@ std::unique_ptr<workbench::TestJobs> HuntSetup::make_jobs(const workbench::HuntP
   const bool cuts_power = plan.allows(FaultKind::power_cut) ||
                           std::ranges::any_of(plan.faults, workbench::is_disk_kind);
   if (cuts_power && !plan.sockets && !checked.wants_folder()) note_missing_directory();
-  workbench::ProgramSettings settings = settings_of(request_, plan);
-  if (!request_.application) {  // The tests run in another directory.
-    settings.path = checked.path();
-    settings.arguments = checked.arguments();
-  }
   return std::make_unique<workbench::ProcessJobs>(
-      workbench::ProcessJobOptions{.settings = std::move(settings),
+      workbench::ProcessJobOptions{.settings = program_settings(plan),
                                    .folder = folder,
                                    .width = jobs_,
                                    .stops_slow_tests = !bounds_.is_counted(),

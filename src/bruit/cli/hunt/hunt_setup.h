@@ -19,6 +19,7 @@
 #include "bruit/cli/output/search/hunt_report.h"
 #include "bruit/search/findings/saved_finding.h"
 #include "bruit/search/hunt.h"
+#include "bruit/search/jobs/program_settings.h"
 #include "bruit/search/planning/search_request.h"
 
 namespace bruit::cli {
@@ -37,6 +38,8 @@ class HuntSetup {
   workbench::HuntPlan make_plan();
   // Uses virtual time if it can, and returns the obstacle if it cannot.
   std::optional<std::string> choose_time(workbench::HuntPlan& plan) const;
+  // Of a program or an application.
+  workbench::ProgramSettings program_settings(const workbench::HuntPlan& plan) const;
   // At most one such object may exist, because it ends all other children of this process.
   std::unique_ptr<workbench::TestJobs> make_jobs(const workbench::HuntPlan& plan,
                                                  const std::filesystem::path& folder) const;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -64,6 +65,27 @@ std::string replay_command_for(const std::string& file, std::span<const std::str
   return shell_line(words);
 }
 
+// The host of the steps has the user's tools, and reaches every service.
+std::string inspect_command_for(const fs::path& folder, const workbench::HuntCase& test,
+                                const workbench::TestOutcome& outcome,
+                                std::span<const std::string> subject) {
+  if (test.time != workbench::HuntTime::virtual_time) return {};
+  const std::vector<std::string> hosts = test.node_names();
+  std::string host = hosts.front();
+  for (const workbench::Verdict::Finding& finding : outcome.record.verdict.findings) {
+    if (finding.severity != workbench::Severity::violation) continue;
+    const std::string& named = finding.node.empty() && !finding.operations.empty()
+                                   ? finding.operations.front().node
+                                   : finding.node;
+    if (std::ranges::count(hosts, named) > 0) host = named;
+    break;
+  }
+  std::vector<std::string> words{"--inspect", host};
+  if (!test.is_of_application()) words.emplace_back("--gdb");
+  words.insert(words.end(), subject.begin(), subject.end());
+  return replay_command_for(short_path(folder / finding_file_name), words);
+}
+
 KeptRun keep_run(const fs::path& folder, const workbench::TestJobs& jobs,
                  const workbench::HuntCase& test, const fs::path& run) {
   KeptRun kept = keep_with_command(
@@ -113,8 +135,9 @@ std::string describe_course(const workbench::report::RunRecord& record,
 }
 
 std::string describe_files(const KeptRun& kept) {
-  return fmt::format("Explanation: {}\nReport: {}\n",
-                     shell_line({"bruit", "explain", kept.run.string()}), kept.report.string());
+  return fmt::format("Explanation: {}\nReport: {}\n{}",
+                     shell_line({"bruit", "explain", kept.run.string()}), kept.report.string(),
+                     kept.inspect_command.empty() ? "" : "Inspect: " + kept.inspect_command + "\n");
 }
 
 }  // namespace bruit::cli

@@ -22,6 +22,7 @@ struct KeptRun {
   std::string command;           // `bruit test`, which runs it again
   std::string replay_command{};  // `bruit replay`; empty unless it is a finding
   std::filesystem::path report{};
+  std::string inspect_command{};  // as inspect_command_for() gives it
 };
 
 // Deletes all runs in `folder` but `run`, and writes the schedule of `test` and the report.
@@ -40,13 +41,18 @@ std::string keep_test(const std::filesystem::path& folder, const workbench::Test
 std::string describe_undecided_test(std::string_view command);
 
 std::string replay_command_for(const std::string& file, std::span<const std::string> subject);
+// For the finding in `folder`. It is empty unless the test runs programs in virtual time.
+std::string inspect_command_for(const std::filesystem::path& folder,
+                                const workbench::HuntCase& test,
+                                const workbench::TestOutcome& outcome,
+                                std::span<const std::string> subject);
 // An absolute path, made relative if it is below the current directory.
 std::string short_path(const std::filesystem::path& path);
 
 // The faults, messages and operations that lead to the failure of `test`.
 std::string describe_course(const workbench::report::RunRecord& record,
                             const workbench::HuntCase& test);
-// Two lines that name the explanation and the report.
+// Lines that name the explanation, the report and the inspection.
 std::string describe_files(const KeptRun& kept);
 
 }  // namespace bruit::cli

@@ -242,7 +242,8 @@ FindingLayout ReplayResult::layout(const std::string& start, bool is_alone) cons
                                                headline_in(found.outcome.why)),
                        .tone = tone_of(status()),
                        .doubt = doubt.empty() ? "" : doubt + "\n",
-                       .next = {"Rerun", kept.command, true}};
+                       .next = {"Rerun", kept.command, true},
+                       .inspect_command = kept.inspect_command};
   layout.rows.insert(layout.rows.end(), {{"Check", found.late_check},
                                          {"Finding", compare_with_finding(*this, *failure)}});
   std::ranges::move(files_of(kept), std::back_inserter(layout.rows));

@@ -6,12 +6,14 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "bruit/basics/sort_by.h"
 #include "bruit/report/fault_bands.h"
+#include "bruit/report/messages/handshakes.h"
 
 namespace bruit::workbench::report {
 namespace {
@@ -21,14 +23,16 @@ using PacketKind = PacketRecord::Kind;
 // Programs write a header and its body separately.
 bool is_continued_by(const PacketRecord& first, const PacketRecord& next) {
   return first.kind == PacketKind::data && next.kind == PacketKind::data &&
-         first.connection == next.connection && first.from == next.from &&
-         first.is_lost == next.is_lost && next.at - first.at <= std::chrono::milliseconds(1);
+         first.from == next.from && first.is_lost == next.is_lost &&
+         next.at - first.at <= std::chrono::milliseconds(1);
 }
 
 struct PacketMessage {
   std::string type;
   std::string body;
   Message message{};
+  std::uint64_t connection = 0;
+  PacketDetail detail{};
 };
 
 // Follows the connections, to tell what each packet means.
@@ -39,7 +43,12 @@ class Conversations {
     switch (packet.kind) {
       case PacketKind::data:
         if (!packet.is_lost) set_state(packet, packet.is_reply ? State::open : State::asked);
-        if (!packet.label.empty()) return PacketMessage{packet.label_words(), packet.label};
+        if (!packet.label.empty()) {
+          labelled_.insert(packet.connection);
+          return PacketMessage{packet.label_words(), packet.label};
+        }
+        // In a known protocol, its words are the content of an earlier message.
+        if (labelled_.contains(packet.connection)) return PacketMessage{"body", packet.content()};
         return PacketMessage{packet.name().empty() ? "data" : packet.name(), packet.content()};
       case PacketKind::datagram:
         return PacketMessage{packet.name().empty() ? "datagram" : packet.name(), packet.content()};
@@ -88,32 +97,73 @@ class Conversations {
   }
 
   std::map<std::uint64_t, State> states_;  // of the open connections
+  std::set<std::uint64_t> labelled_;       // the connections with a known protocol
+};
+
+// Finds the last segment of each request of a race, and the reply that follows on its connection.
+class RaceRoles {
+ public:
+  explicit RaceRoles(const std::optional<SegmentObservations::Race>& race) : race_(race) {}
+
+  PacketDetail::Role of(const PacketRecord& packet) {
+    using Role = PacketDetail::Role;
+    if (!race_ || packet.kind != PacketKind::data) return Role::none;
+    if (packet.is_reply) {
+      const auto request = unanswered_.extract(packet.connection);
+      return request ? request.mapped() : Role::none;
+    }
+    if (packet.order == race_->original.order)
+      return unanswered_[packet.connection] = Role::original;
+    if (packet.order == race_->copy.order) return unanswered_[packet.connection] = Role::copy;
+    return Role::none;
+  }
+
+ private:
+  const std::optional<SegmentObservations::Race>& race_;
+  std::map<std::uint64_t, PacketDetail::Role> unanswered_;  // by connection
 };
 
 // In the order of their sending, with their ids.
-std::vector<PacketMessage> messages_of(std::span<const PacketRecord> packets,
-                                       const Bounds& bounds) {
+std::vector<PacketMessage> messages_of(std::span<const PacketRecord> packets, const Bounds& bounds,
+                                       RaceRoles roles) {
   std::vector<PacketMessage> all;
   Conversations conversations;
-  const PacketRecord* previous = nullptr;
+  Handshakes handshakes;
+  // By connection: its latest packet, and the position of its latest message.
+  std::map<std::uint64_t, std::pair<const PacketRecord*, std::size_t>> latest;
   for (const PacketRecord& packet : packets) {
     std::optional<PacketMessage> next = conversations.on_packet(packet);
+    auto& [previous, position] = latest[packet.connection];
     const bool continues = previous != nullptr && is_continued_by(*previous, packet);
     previous = &packet;
     if (!next) continue;
+    const PacketDetail::Role role = roles.of(packet);
+    const bool is_handshake = packet.kind == PacketKind::data && handshakes.includes(packet);
     if (continues) {
-      if (all.back().body.size() < bounds.node_body_bytes) all.back().body += " " + next->body;
+      PacketMessage& first = all[position];
+      if (first.body.size() < bounds.node_body_bytes) first.body += " " + next->body;
+      first.detail.role = std::max(first.detail.role, role);
+      first.message.is_heartbeat = first.message.is_heartbeat && is_handshake;
       continue;
     }
+    position = all.size();
+    next->connection = packet.connection;
+    next->detail = {.role = role, .is_reply = packet.is_reply};
     next->message = {.sent = packet.sent,
                      .ended = packet.at,
                      .from = packet.from,
                      .to = packet.to,
-                     .fate = packet.is_lost ? Message::Fate::lost : Message::Fate::received};
+                     .fate = packet.is_lost ? Message::Fate::lost : Message::Fate::received,
+                     .is_heartbeat = is_handshake};
     all.push_back(*std::move(next));
   }
   sort_by(all, [](const PacketMessage& each) { return each.message.sent; });
-  for (std::size_t id = 0; id < all.size(); ++id) all[id].message.id = id;
+  std::map<std::uint64_t, std::uint32_t> numbers{{0, 0}};
+  for (std::size_t id = 0; id < all.size(); ++id) {
+    all[id].message.id = id;
+    all[id].detail.connection =
+        numbers.try_emplace(all[id].connection, numbers.size()).first->second;
+  }
   return all;
 }
 
@@ -145,14 +195,16 @@ void order_among_messages(RunRecord& record) {
 }  // namespace
 
 void replace_messages_by_packets(std::span<const PacketRecord> packets, const Bounds& bounds,
-                                 RunRecord& record) {
+                                 RunRecord& record,
+                                 const std::optional<SegmentObservations::Race>& race) {
   constexpr std::size_t types_max = 1000;
-  const std::vector<PacketMessage> whole = messages_of(packets, bounds);
+  const std::vector<PacketMessage> whole = messages_of(packets, bounds, RaceRoles(race));
   const std::span<const PacketMessage> all = around_first_fault(whole, bounds.messages, record);
   record.message_count = whole.size();
   record.messages.clear();
   record.irregular_deliveries.clear();
   record.types.clear();
+  record.packet_details.clear();
   record.bodies.clear();
   record.body_ends.clear();
   record.carried.clear();
@@ -160,13 +212,14 @@ void replace_messages_by_packets(std::span<const PacketRecord> packets, const Bo
   record.bodies_kept = all.size();
   record.messages_before_load = 0;
   std::map<std::string, std::uint32_t> numbers;
-  for (const auto& [type, body, message] : all) {
+  for (const auto& [type, body, message, connection, detail] : all) {
     const std::string name =
         numbers.size() < types_max || numbers.contains(type) ? type : "(other)";
     const auto [number, is_new] = numbers.try_emplace(name, numbers.size());
     if (is_new) record.types.push_back({.name = name});
     ++record.types[number->second].between_nodes;
     record.messages.push_back(message);
+    record.packet_details.push_back(detail);
     record.messages.back().type = number->second;
     record.bodies += body + '\n';
     record.body_ends.push_back(record.bodies.size());

@@ -27,6 +27,10 @@ bruit.data = (() => {
     type: Int32Array.from(m.type),
     fate: Uint8Array.from(m.fate),  // 0 under way, 1 received, 2 lost
     heartbeat: Uint8Array.from(m.heartbeat),
+    // These three are empty unless the messages are packets.
+    connection: raw.packets.connection,  // 0: none
+    role: raw.packets.role,              // in a race: 1 the original, 2 the copy
+    isReply: raw.packets.reply,
   };
 
   // Bodies stay one text until one of them is looked at.
@@ -39,6 +43,14 @@ bruit.data = (() => {
     }
     return bodies.slice(lineStarts[index], lineStarts[index + 1] - 1);
   };
+
+  // Of a request of a race, or of its reply. It is empty for any other message.
+  messages.roleName = (index) => {
+    const name = ['', 'the original', 'the copy'][messages.role[index] ?? 0];
+    return name && messages.isReply[index] ? `to ${name}` : name;
+  };
+  messages.remark = (index) => [messages.connection[index] && `#${messages.connection[index]}`, messages.roleName(index)]
+    .filter(Boolean).join(', ');
 
   const o = raw.operations;
   const operations = {

@@ -82,7 +82,7 @@ bruit.log = (() => {
     position: view.axis.sent[i],
     at: messages.sent[i],
     kind: 'message',
-    who: `${data.nodeName(messages.from[i])} → ${data.nodeName(messages.to[i])}${fateOf(i)}`,
+    who: `${data.nodeName(messages.from[i])} → ${data.nodeName(messages.to[i])}${messages.remark(i) && `, ${messages.remark(i)}`}${fateOf(i)}`,
     text: messages.body(i) || data.types[messages.type[i]].name,
   });
 

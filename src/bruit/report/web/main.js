@@ -90,6 +90,10 @@
       view.changed();
     });
     byId('hide-heartbeats').closest('label').hidden = !data.messages.heartbeat.includes(1);
+    if (data.isApplication) {
+      byId('heartbeat-name').textContent = 'handshakes';
+      byId('hide-heartbeats').closest('label').title = 'The packets with which a client logs in to a database, and out';
+    }
     byId('hide-heartbeats').addEventListener('change', (event) => {
       view.hidesHeartbeats = event.target.checked;
       view.useAxis(view.axis.name);
@@ -138,9 +142,21 @@
     bruit.chooseValue(lost.find((value) => !value.died) ?? lost[0]);
   };
 
-  // The title names the failure of an application, so its diagram comes before the long reasons.
+  // The first screen has the failing test, and what the fault has met. The reasons have the rest.
+  const showGist = () => {
+    const failed = bruit.failure.named.find((mark) => !mark.isExcused && mark.message);
+    const fault = data.first_fault?.split('\n')[0].replace(/\. [^."]*:$/, '.');
+    const rows = [['Test', failed?.message], ['Fault', fault]].filter(([, text]) => text);
+    byId('gist').append(...rows.flatMap(([name, text]) => [element('dt', {}, name), element('dd', {}, text)]));
+    byId('gist').hidden = rows.length === 0;
+  };
+
+  // The title names the failure of an application, so its diagram comes before the controls and the
+  // long reasons.
   const showSteps = () => {
-    byId('spacetime-status').after(byId('reasons'));
+    showGist();
+    byId('spacetime-status').after(document.querySelector('#spacetime-section .toolbar'), byId('type-filter'), byId('steps'),
+      byId('spacetime-hint'), byId('reasons'));
     byId('zoom-failure').textContent = data.faults.length > 0 ? 'Fault' : 'Failure';
     byId('steps').append(...bruit.failure.named.toSorted((a, b) => a.to - b.to).map((mark) => element('button', {
       type: 'button', class: mark.isExcused ? '' : 'bad', title: mark.text, onclick: () => bruit.failure.show(mark),
@@ -176,6 +192,8 @@
     view.showTimes(from, from + 1e6);
   };
 
+  // These are the paths at which `bruit serve` has a report.
+  byId('back').hidden = !location.protocol.startsWith('http') || !/^\/(store|report)\/[^/]+\/(\d{8}T|latest)/.test(location.pathname);
   bruit.summary();
   bruit.registers();
   bruit.banks();

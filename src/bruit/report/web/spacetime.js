@@ -27,6 +27,8 @@ bruit.spaceTime = (() => {
   const place = new Map(order.map((type, i) => [type.index, i]));
   const colour = (type) => theme.series[Math.min(place.get(type), theme.series.length - 1)];
 
+  const raceColour = (i) => (messages.role[i] === 1 ? theme.ink : theme.journey);
+
   const passes = (i) => {
     const from = messages.from[i];
     const to = messages.to[i];
@@ -299,11 +301,14 @@ bruit.spaceTime = (() => {
   const labeller = (line) => {
     const { context } = line;
     const placed = [];
+    const free = [];
+    const keepFree = (left, right, top, bottom) => free.push({ left, right, top, bottom });
     const label = (text, middle, at, shade) => {
       const width = context.measureText(text).width + 4;
       const left = Math.max(line.gutter, Math.min(middle - width / 2, line.width - 12 - width));
       const covers = (other) => left < other.left + other.width && other.left < left + width && Math.abs(other.at - at) < 13;
-      if (placed.some(covers)) return false;
+      const enters = (area) => left < area.right && area.left < left + width && at > area.top && at < area.bottom;
+      if (placed.some(covers) || free.some(enters)) return false;
       placed.push({ text, left, width, at, shade });
       return true;
     };
@@ -319,7 +324,7 @@ bruit.spaceTime = (() => {
       }
       stats.labels = placed.map(({ text }) => text);
     };
-    return { label, finish };
+    return { label, keepFree, finish };
   };
 
   const labelArrows = (line, list, label) => {
@@ -334,6 +339,31 @@ bruit.spaceTime = (() => {
         return at >= view.from && at <= view.to
           && label(name.slice(0, 24), line.x(at), from + along * (to - from), messages.fate[i] === lost ? theme.bad : colour(messages.type[i]));
       });
+    }
+  };
+
+  // The two requests of a race and their replies are what its diagram is about.
+  const drawRace = (line, list) => {
+    for (const i of list.filter((each) => messages.role[each] > 0)) {
+      strokes(line, [i], () => raceColour(i), 1, messages.isReply[i] ? 2 : 3.5);
+    }
+  };
+
+  // No label may cover the two requests. Theirs stand to the right of both, each in a row of its own.
+  const labelRace = (line, list, { label, keepFree }) => {
+    const requests = list.filter((i) => messages.role[i] > 0 && !messages.isReply[i]);
+    const right = Math.max(...requests.map((i) => line.x(view.axis.ended[i]))) + 6;
+    const top = (i) => Math.min(y(messages.from[i]), y(messages.to[i]));
+    for (const i of requests) {
+      const text = `${messages.roleName(i)}: ${messages.body(i).replace(/ \[.*/, '').slice(0, 40)}`;
+      label(text, right + 2 + line.context.measureText(text).width / 2, top(i) + 2 + 14 * messages.role[i], raceColour(i));
+    }
+    for (const i of requests) {
+      keepFree(line.x(view.axis.sent[i]), line.x(view.axis.ended[i]), top(i) + 6, Math.max(y(messages.from[i]), y(messages.to[i])));
+    }
+    for (const i of list.filter((each) => messages.role[each] > 0 && messages.isReply[each])) {
+      const text = `${data.types[messages.type[i]].name.slice(0, 20)} ${messages.roleName(i)}`;
+      [44, 58, 30].some((offset) => label(text, line.x(view.axis.sent[i]), top(i) + offset, raceColour(i)));
     }
   };
 
@@ -367,17 +397,19 @@ bruit.spaceTime = (() => {
         if (stats.mode === 'density') density(line, list);
         else strokes(line, list, (i) => colour(messages.type[i]), view.value === null ? (list.length > 1500 ? 0.5 : 0.8) : 0.16, 1);
       }
+      drawRace(line, drawn);
       markDeliveries(line, marked);
       if (view.value !== null) drawJourney(line, view.value);
       if (view.message !== null) strokes(line, [view.message], () => theme.ink, 1, 2.5);
-      const { label, finish } = labeller(line);
+      const { label, keepFree, finish } = labeller(line);
+      labelRace(line, drawn, { label, keepFree });
       bruit.failure.draw(line, y, label);
       if (pitch >= 20) {
         labelDeliveries(line, marked, label);
         bruit.cuts.labelBars(line, label);
       }
       bruit.log.draw(line, y, pitch < 20 ? () => false : label);
-      labelArrows(line, drawn, label);
+      labelArrows(line, drawn.filter((i) => !messages.role[i]), label);
       finish();
     });
     if (!byId('events-box').hidden) bruit.log.list(bruit.failure.events(), list, irregular);
@@ -415,7 +447,7 @@ bruit.spaceTime = (() => {
       `lost at ${format.moment(messages.sent[i] + messages.took[i])}`
     ][messages.fate[i]];
     return [
-      element('div', {}, element('b', {}, type), ` ${data.nodeName(messages.from[i])} → ${data.nodeName(messages.to[i])}, message ${messages.id[i]}`),
+      element('div', {}, element('b', {}, type), ` ${data.nodeName(messages.from[i])} → ${data.nodeName(messages.to[i])}, ${messages.remark(i) || `message ${messages.id[i]}`}`),
       element('div', { class: 'muted' }, `sent ${format.moment(messages.sent[i])}, ${fate}`),
       ...deliveries.of(i).map((each) => element('div', { class: 'unknown' }, `${deliveries.mark(each)}: arrives at ${format.moment(each.at)}${deliveries.cause(each)}`)),
       element('div', { class: 'body' }, messages.body(i) || 'The body is omitted from this page; it is in the trace.'),

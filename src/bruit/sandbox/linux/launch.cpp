@@ -129,6 +129,23 @@ void reset_signals() {
   ::syscall(SYS_rt_sigprocmask, SIG_SETMASK, nothing.data(), nullptr, sizeof(Word));
 }
 
+void connect_streams(const ChildSetup& setup) {
+  const LaunchOptions& options = setup.options;
+  if (options.guest == Guest::in_foreground) {
+    ::signal(SIGTTOU, SIG_IGN);
+    ::tcsetpgrp(STDIN_FILENO, ::getpid());
+    // The private /dev of an image lacks the terminal, which `tty` and pagers look for.
+    if (options.has_image) {
+      [[maybe_unused]] const int made = ::symlink("stderr", "/dev/tty");
+    }
+  } else if (options.guest == Guest::none || ::isatty(STDIN_FILENO) != 0) {
+    ::dup2(setup.input.read.get(), STDIN_FILENO);
+  }
+  if (options.guest != Guest::none) return;
+  ::dup2((options.joins_outputs ? setup.errors : setup.output).write.get(), STDOUT_FILENO);
+  ::dup2(setup.errors.write.get(), STDERR_FILENO);
+}
+
 // Returns the step that failed.
 const char* enter_program(ChildSetup& setup) {
   const LaunchOptions& options = setup.options;
@@ -144,9 +161,7 @@ const char* enter_program(ChildSetup& setup) {
   }
   platform::die_with_parent();
   if (::getppid() != setup.parent) return "the parent has ended";
-  ::dup2(setup.input.read.get(), STDIN_FILENO);
-  ::dup2((options.joins_outputs ? setup.errors : setup.output).write.get(), STDOUT_FILENO);
-  ::dup2(setup.errors.write.get(), STDERR_FILENO);
+  connect_streams(setup);
   reset_signals();
   platform::close_descriptors_on_exec_from(STDERR_FILENO + 1);
   if (::chdir(options.directory.c_str()) != 0) return "cannot enter the working directory";

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "bruit/sandbox/inspection.h"
 #include "bruit/sandbox/linux/host/namespaces.h"
 #include "bruit/sandbox/linux/platform.h"
 
@@ -24,6 +25,7 @@ struct LaunchOptions {
   bool joins_outputs = false;  // Its stdout leads to Launched::errors too.
   bool has_image = false;      // These two have the effects that image.h describes.
   bool is_process_one = false;
+  Guest guest = Guest::none;
 };
 
 struct Launched {

@@ -148,6 +148,7 @@ Thread& Machine::start_server(Sandbox::Server server) {
   options.directory = std::move(server.directory);
   options.joins_outputs = true;
   options.is_process_one = false;
+  options.guest = guest = server.guest;
   Launched launched = start(options, ::getpid());
   server_ = launched.pid;
   streams->add_output(std::move(launched.errors), std::move(server.on_output));

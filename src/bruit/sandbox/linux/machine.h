@@ -232,6 +232,7 @@ struct Thread {
   Spin spin{};
   Effort effort{};
   bool is_computing = false;  // Its last turn ended with an interruption.
+  int crash = 0;              // the signal before whose delivery it has halted its sandbox
 };
 
 // What the handler of a stop has decided.
@@ -263,6 +264,8 @@ struct Neighbourhood {
   std::vector<decltype(views)::node_type> wiped_views;
   std::map<std::uint32_t, Disk> disks;  // by host; they refer to the views
   bool has_synced = false;              // A program has synced a file.
+  std::uint64_t crashes = 0;            // These two are those of Tracer.
+  bool halts_at_crashes = false;
 };
 
 struct Machine {
@@ -349,10 +352,11 @@ struct Machine {
   bool has_signals_in_epoll = false;  // An epoll instance may watch a signalfd.
   bool has_signal_driven_io = false;  // Any change may have caused SIGIO.
   bool is_terminating = false;        // Sandbox::terminate()
-  bool is_halted = false;             // Sandbox::Host::on_change has refused a call.
-  bool has_had_disk_error = false;    // A call has met a full or failing disk.
+  bool is_halted = false;           // Sandbox::Host::on_change has refused a call, or Thread::crash
+  bool has_had_disk_error = false;  // A call has met a full or failing disk.
   bool has_opened_append_only_file = false;
   bool has_killed_unused_writer = false;  // line_buffering.h
+  Guest guest = Guest::none;              // Its second program is one.
 
  private:
   Launched start(const LaunchOptions& options, pid_t parent);

@@ -11,6 +11,7 @@
 
 #include "bruit/sandbox/linux/calls.h"
 #include "bruit/sandbox/linux/handlers/named_pipes.h"
+#include "bruit/sandbox/linux/inspection/guests.h"
 
 namespace bruit::sandbox {
 namespace {
@@ -46,6 +47,8 @@ void add_host_properties(const Machine& machine, const Tracee& tracee, int descr
     file.socket = machine.network()->id_of(status.st_ino);
   }
   file.can_sync = S_ISREG(status.st_mode) || S_ISDIR(status.st_mode);
+  // A user may redirect a guest's output to a file, which no fault of the host's disk must reach.
+  if (machine.guest != Guest::none && is_stream_of_caller(status)) return;
   if (S_ISREG(status.st_mode) && machine.is_on_disk(tracee.path_of(descriptor))) {
     file.disk_file = id_of(status);
     file.flags = tracee.flags_of(descriptor);

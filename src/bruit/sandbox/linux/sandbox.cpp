@@ -17,6 +17,9 @@
 #include "bruit/sandbox/linux/host/file_archive.h"
 #include "bruit/sandbox/linux/host/line_buffering.h"
 #include "bruit/sandbox/linux/injector.h"
+#include "bruit/sandbox/linux/inspection/core_file.h"
+#include "bruit/sandbox/linux/inspection/crashes.h"
+#include "bruit/sandbox/linux/inspection/guests.h"
 #include "bruit/sandbox/linux/machine.h"
 #include "bruit/sandbox/linux/processor/instructions.h"
 #include "bruit/sandbox/linux/program_image.h"
@@ -282,6 +285,10 @@ void Tracer::set_disk(std::uint32_t host, const DiskCondition& condition) {
 
 bool Tracer::has_seen_sync() const { return state_->neighbourhood.has_synced; }
 
+std::uint64_t Tracer::crashes() const { return state_->neighbourhood.crashes; }
+
+void Tracer::halt_at_crashes(bool halts) { state_->neighbourhood.halts_at_crashes = halts; }
+
 Sandbox::Sandbox(Tracer& tracer, Options options)
     : state_(std::make_unique<State>(*tracer.state_, std::move(options))) {}
 
@@ -373,5 +380,15 @@ std::string Sandbox::outside_wait() const {
 }
 
 const std::vector<Incident>& Sandbox::incidents() const { return state_->machine.incidents; }
+
+UserWait Sandbox::user_wait() const { return user_wait_of(state_->machine); }
+
+void Sandbox::note_user() { wake_guest(state_->machine); }
+
+std::vector<ProcessEntry> Sandbox::processes() const { return process_entries_of(state_->machine); }
+
+void Sandbox::write_core(pid_t real_id, int descriptor) const {
+  write_core_file(state_->machine, real_id, descriptor);
+}
 
 }  // namespace bruit::sandbox

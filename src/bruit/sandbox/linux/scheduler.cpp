@@ -13,6 +13,7 @@
 #include "bruit/sandbox/linux/filter/call_filter.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/futexes.h"
+#include "bruit/sandbox/linux/inspection/crashes.h"
 #include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/processor/instructions.h"
 #include "bruit/sandbox/linux/processor/spins.h"
@@ -234,6 +235,7 @@ Next Scheduler::on_event(Thread& thread, int status, int& signal) {
       return Next::run;
     default:
       if (!emulate_instruction(machine_, thread, WSTOPSIG(status))) {
+        if (halts_at_crash(machine_, thread, WSTOPSIG(status))) return Next::wait;
         signal = prepare_delivery(machine_, thread, WSTOPSIG(status));
         return Next::run;
       }

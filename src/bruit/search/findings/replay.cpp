@@ -29,12 +29,6 @@ std::uint32_t own_test_count(const SavedFinding& finding, const HuntLimits& limi
   return finding.trace.empty() ? limits.repetitions : 1;
 }
 
-HuntCase as_replayed(HuntCase test, const HuntPlan& plan) {
-  test.has_sockets = plan.sockets;
-  test.recovery = std::max(test.recovery, full_recovery(test));
-  return test;
-}
-
 class Replay {
  public:
   Replay(const SavedFinding& finding, HuntPlan plan, Trials& trials)
@@ -143,6 +137,12 @@ class Replay {
 };
 
 }  // namespace
+
+HuntCase as_replayed(HuntCase test, const HuntPlan& plan) {
+  test.has_sockets = plan.sockets;
+  test.recovery = std::max(test.recovery, full_recovery(test));
+  return test;
+}
 
 std::uint32_t original_seed_count(const SavedFinding& finding) {
   if (const std::vector<Aim>& aims = finding.original.aims; !aims.empty()) {

@@ -56,6 +56,9 @@ struct ReplayedTests {
   bool are_files_private = false;  // in its tests
 };
 
+// A test of a finding, as a replay runs it.
+HuntCase as_replayed(HuntCase test, const HuntPlan& plan);
+
 // How many seeds of the original test step 3 runs. If the rate of failure is unchanged, they all
 // pass with a probability below 1 %.
 std::uint32_t original_seed_count(const SavedFinding& finding);

@@ -69,6 +69,13 @@ export function readableTime(time) {
 // The same to the second, where there are many.
 export const shortTime = (time) => readableTime(time).replace(/\.\d+ UTC$|\.\d+(?= UTC)/, "");
 
+// What a run has tested. Nearly every application's file has the same name, so its directory stands for it.
+export function program(run) {
+  const file = (run.project ? run.program ?? "" : (run.program ?? "").split(" ")[0]).split("/").at(-1);
+  if (!run.project) return run.strategy ?? file;
+  return file === "bruit.toml" ? run.project : `${run.project}/${file}`;
+}
+
 export const runName = (run) => `${run.workload}/${run.time}`;
 // Its page. A folder may be called anything.
 export const runAddress = (run) => `/run/${encodeURIComponent(run.workload)}/${encodeURIComponent(run.time)}`;

@@ -1,5 +1,5 @@
 // Two runs side by side: their figures, and every other result that differs.
-import { element, fetchJson, readableTime, runAddress, scroller, shortTime, showError, verdict } from "./common.js";
+import { element, fetchJson, program, readableTime, runAddress, scroller, shortTime, showError, verdict } from "./common.js";
 
 const place = document.getElementById("comparison");
 
@@ -32,7 +32,7 @@ try {
   const runs = await Promise.all(names.map((name) => fetchJson(`/api/run/${name.split("/").map(encodeURIComponent).join("/")}`)));
   const [left, right] = runs.map((run) => new Map(flatten(run.results ?? {})));
   // A seed is no quantity; and the same word of approval twice says nothing.
-  for (const run of runs) run.seed &&= String(run.seed);
+  for (const run of runs) run.seed = run.seed?.toString();
   const says = (key) => !["valid", "seed", "trace-hash"].includes(key) && !(key.endsWith(" / valid") && left.get(key) === true && right.get(key) === true);
   const all = [...new Set([...left.keys(), ...right.keys()])].filter(says);
   const keys = all.filter((key) => left.get(key) !== right.get(key));
@@ -41,7 +41,8 @@ try {
   place.replaceChildren(scroller(element("table", {},
     element("thead", {}, element("tr", {}, element("th", {}, ""),
       ...runs.map((run) => element("th", { className: "number" },
-        element("a", { href: runAddress(run), title: readableTime(run.time) }, run.name ?? `${run.workload}, ${shortTime(run.time)}`))),
+        element("a", { href: runAddress(run), title: readableTime(run.time) }, run.name ?? (program(run) || run.workload)),
+        element("div", { className: "faint" }, [run.seed && `seed ${run.seed}`, shortTime(run.time)].filter(Boolean).join(", ")))),
       element("th", { className: "number" }, "Difference"))),
     element("tbody", {},
       element("tr", {}, element("th", {}, "Verdict"), ...runs.map((run) => number(verdict(run))), number("")),

@@ -1,5 +1,5 @@
 // The list of runs: sorted by any column, filtered by any word; two of them can be compared.
-import { count, element, fetchJson, ratio, readableTime, replayCommands, runAddress, runName, shortTime, showError, verdict } from "./common.js";
+import { count, element, fetchJson, program, ratio, readableTime, replayCommands, runAddress, runName, shortTime, showError, verdict } from "./common.js";
 
 const place = document.getElementById("runs");
 const submit = document.getElementById("submit");
@@ -7,7 +7,6 @@ const hint = document.getElementById("hint");
 const filter = document.getElementById("filter");
 
 const number = (value) => typeof value === "number" ? count(Math.round(value)) : "–";
-const program = (run) => run.strategy ?? (run.program ?? "").split(" ")[0].split("/").at(-1);
 
 // A column: its head, what is shown, what it is sorted by. `wide` ones are left out on a phone.
 const COLUMNS = [
@@ -26,6 +25,8 @@ const COLUMNS = [
   { head: "Worst ms", number: true, key: (run) => run.worst_ms, cell: (run) => [number(run.worst_ms)] },
   { head: "Lost", number: true, key: (run) => run.lost, cell: (run) => [count(run.lost)] },
 ];
+
+const VERDICTS = ["valid", "invalid", "unknown"];
 
 let runs = [];
 let all = 0; // how many there are
@@ -78,11 +79,12 @@ function order(a, b) {
   return descending ? -rising : rising;
 }
 
-// Every word of the filter is somewhere in what the row says.
+// Every word of the filter is somewhere in what the row says. The name of a verdict selects that verdict.
 function matches(run) {
   const text = JSON.stringify([run.workload, run.hunted, run.challenge, run.name, run.time, readableTime(run.time), program(run), run.program,
     verdict(run).textContent, run.why, run.warnings, `seed ${run.seed}`, `${run.nodes} nodes`]).toLowerCase();
-  return filter.value.toLowerCase().split(/\s+/).every((word) => text.includes(word));
+  return filter.value.toLowerCase().split(/\s+/)
+    .every((word) => VERDICTS.includes(word) ? verdict(run).classList.contains(word) : text.includes(word));
 }
 
 function show() {

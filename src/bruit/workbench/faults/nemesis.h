@@ -66,6 +66,11 @@ class Nemesis {
   bool end_outage(Time now);
   // No further faults; ends those in force and records it, if there is a nemesis at all.
   void finish(Time now);
+  // The same, but a crash that still waits for its call does not happen.
+  void heal(Time now) {
+    waiting_crashes_.clear();
+    finish(now);
+  }
 
   const Scenario& scenario() const { return *scenario_; }
 

@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <filesystem>
 #include <utility>
 
+#include "bruit/basics/excerpt.h"
 #include "bruit/basics/figures.h"
 #include "bruit/basics/phrases.h"
 #include "bruit/checkers/history/speakers.h"
@@ -482,6 +484,8 @@ ApplicationObservations observations_of(const ApplicationRecord& record) {
 
 Edn to_edn(const ApplicationRecord& record, const TestOptions& options) {
   EdnMap section;
+  const std::filesystem::path project = options.environment.application->directory;
+  section.set("project", excerpt(project.filename().string()));
   if (record.load) {
     section.set("setup-nanoseconds", observations_of(record).setup_length.count());
     section.set("load", edn_of_command_run(*record.load));

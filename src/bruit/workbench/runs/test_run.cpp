@@ -70,8 +70,12 @@ TestRun run_test(const TestOptions& options, const Program& program,
   std::optional<RepeatCheck> repeat;
   if (options.environment.check_repeat) logs.add(&repeat.emplace(options, store.folder()));
   TestRun run;
-  const auto run_nodes = options.environment.virtual_time ? run_sandboxes : run_processes;
-  run.timing = run_nodes(engine, conduct, program, store.folder() / "node-logs", on_progress, stop);
+  logs.add(recording.watcher);
+  const std::filesystem::path log_folder = store.folder() / "node-logs";
+  run.timing = options.environment.virtual_time
+                   ? run_sandboxes(engine, conduct, program, log_folder, on_progress, stop,
+                                   recording.watcher)
+                   : run_processes(engine, conduct, program, log_folder, on_progress, stop);
   Observed observed{.engine = engine, .conduct = conduct, .programs = &observers};
   observed.endless_retries = retries.finding();
   EdnMap extra;

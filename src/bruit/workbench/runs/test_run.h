@@ -20,6 +20,8 @@
 
 namespace bruit::workbench {
 
+class RunWatcher;
+
 struct TestRun {
   Headline headline;
   Verdict verdict;                    // in words
@@ -48,6 +50,7 @@ struct Recording {
   StormGuard::OnStorm on_storm{};
   // TestRun::record also gets the observations that only a search needs.
   bool completes_record = false;
+  RunWatcher* watcher = nullptr;  // of a test in virtual time; may be null
 };
 
 // Runs node processes, in virtual time if the options say so, and writes everything below `store`.

@@ -178,6 +178,7 @@ std::vector<sock_filter> make_call_filter(const LaunchOptions& options) {
   if (options.has_append_only_files) {
     for (const std::uint32_t each : terminal_requests()) filter.stop_at_ioctl(each, quiet_call);
   }
+  if (options.guest != Guest::none) filter.stop_at_ioctl(TIOCGPGRP);
   allow_harmless_arguments(filter, for_file_times);  // the first rule for a call decides
   for (std::size_t end = 1; end <= actions.size(); ++end) {
     if (end < actions.size() && actions[end] == actions[end - 1]) continue;

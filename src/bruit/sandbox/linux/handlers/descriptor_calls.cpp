@@ -12,6 +12,7 @@
 #include "bruit/sandbox/linux/calls.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/handlers/sockets/option_names.h"
+#include "bruit/sandbox/linux/inspection/guests.h"
 #include "bruit/sandbox/linux/open_files.h"
 #include "bruit/sandbox/linux/processor/instructions.h"
 
@@ -130,6 +131,9 @@ Next on_fcntl(Machine& machine, Thread& thread) {
 
 Next on_ioctl(Machine& machine, Thread& thread) {
   const auto request = static_cast<unsigned>(thread.tracee.arg(1));
+  if (machine.guest != Guest::none && (request == TIOCGPGRP || request == TIOCSPGRP)) {
+    return on_job_control(machine, thread);
+  }
   if (request != FIONBIO) return report(machine, thread, "request " + std::to_string(request));
   forget_open_files(machine);
   return Next::run;

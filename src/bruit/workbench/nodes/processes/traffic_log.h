@@ -37,6 +37,7 @@ class TrafficLog {
   void on_packet(const sandbox::WirePacket& packet, Time now);
   void on_power_cut(std::uint32_t node, Time now);
 
+  void flush() { file_.flush(); }
   const TrafficTotals& totals() const { return totals_; }
   // Those between different hosts, in the order of their arrival or loss.
   std::vector<PacketRecord> packets(Time load_began) const;

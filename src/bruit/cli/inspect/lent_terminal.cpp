@@ -1,0 +1,50 @@
+#include "bruit/cli/inspect/lent_terminal.h"
+
+#include <signal.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <system_error>
+
+#include "bruit/platform/processes.h"
+#include "bruit/workbench/nodes/processes/descendants.h"
+
+namespace bruit::cli {
+
+bool has_terminal() { return ::tcgetpgrp(STDIN_FILENO) == ::getpgrp(); }
+
+LentTerminal::LentTerminal() : group_of_parent_(::getpgid(::getppid())) {
+  ::tcgetattr(STDIN_FILENO, &modes_);
+  std::array<int, 2> ends{};
+  if (!platform::open_pipe(ends) || (keeper_ = ::fork()) < 0) {
+    throw std::system_error(errno, std::generic_category(), "cannot start a process");
+  }
+  const platform::Descriptor from_parent(ends[0]);
+  to_keeper_ = platform::Descriptor(ends[1]);
+  if (keeper_ > 0) return;
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGQUIT}) ::signal(signal, SIG_IGN);
+  // Its copies of other descriptors would keep the sockets and pipes of the test open.
+  ::dup2(from_parent.get(), STDOUT_FILENO);
+  platform::close_descriptors_from(STDERR_FILENO);
+  for (char byte = 0; ::read(STDOUT_FILENO, &byte, 1) < 0 && errno == EINTR;) {
+  }
+  restore();
+  ::_exit(0);
+}
+
+LentTerminal::~LentTerminal() {
+  restore();
+  ::kill(keeper_, SIGKILL);
+  workbench::wait_for_end(keeper_);
+}
+
+// The user's own shell takes the foreground as soon as bruit has ended, and must keep it.
+void LentTerminal::restore() const {
+  const auto previous = ::signal(SIGTTOU, SIG_IGN);
+  if (::tcgetpgrp(STDIN_FILENO) != group_of_parent_) ::tcsetpgrp(STDIN_FILENO, ::getpgrp());
+  ::tcsetattr(STDIN_FILENO, TCSANOW, &modes_);
+  ::signal(SIGTTOU, previous);
+}
+
+}  // namespace bruit::cli
