@@ -75,7 +75,7 @@ class InspectionOfNode(Inspection, unittest.TestCase):
 
     def test_redis_cli_and_the_repl_work_on_the_host_of_a_node_service(self):
         self.converse(self.inspect("app0"),
-                      ("app0[#$] ", "curl -s -o /dev/null -w 'code %{http_code}\\n' localhost:8000/seats/0", "code 200"),
+                      ("app0[#$] ", "curl -so /dev/null -w 'code %{http_code} ' localhost:8000/seats/0", "code 200"),
                       ("app0[#$] ", "redis-cli -h redis", ""),
                       ("redis:6379> ", "dbsize", r"\(integer\) [1-9]"),
                       ("redis:6379> ", "exit", ""),
@@ -98,7 +98,8 @@ class InspectionOfGo(Inspection, unittest.TestCase):
         (project / "bruit.toml").write_text('check = "curl -fs hits:8000"\n[services]\nhits = "./hits"\n')
 
     def test_the_service_answers_from_its_state(self):
-        self.converse(self.inspect("hits"), ("hits[#$] ", "curl -s localhost:8000", "hits: 3"), ("hits[#$] ", "exit", ""))
+        self.converse(self.inspect("hits"), ("hits[#$] ", "curl -s localhost:8000", "hits: 3"),
+                      ("hits[#$] ", "exit", ""))
 
     def test_gdb_shows_its_threads(self):
         self.converse(self.inspect("hits", "--gdb"), (r"\(gdb\) ", "info threads", r"runtime\.epollwait"),

@@ -96,7 +96,7 @@ class FailureTest(unittest.TestCase):
             yield
 
     def test_the_first_screen_has_the_failing_test_and_the_request_in_flight(self):
-        self.open_application(shutil.copytree(SHOP, self.folder / "shop"), "0s kill warehouse",
+        self.open_application(shutil.copytree(SHOP, self.folder / "shop"), "5ms kill warehouse",
                               "100ms restart warehouse")
         for _ in self.assert_first_screens_have("test_each_order_of_the_shop_is_shipped", '"POST /order-'):
             self.assertIn("kill warehouse", self.value("bruit.spaceTime.stats.labels"))

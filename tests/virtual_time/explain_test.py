@@ -65,4 +65,5 @@ class Explain(ApplicationCase):
                    *self.faults("0s race test -> api segment 1"), status=1,
                    env={"PATH": "/usr/bin:/bin", "PYTHONDONTWRITEBYTECODE": "1"})
         for role in "original", "copy":
-            self.assertRegex(self.events(), rf"(?s)POST /signup/ada +#(\d+), the {role}\n.*200 OK[^\n]+#\1, to the {role}")
+            self.assertRegex(self.events(),
+                             rf"(?s)POST /signup/ada +#(\d+), the {role}\n.*200 OK[^\n]+#\1, to the {role}")

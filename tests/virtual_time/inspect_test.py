@@ -92,7 +92,8 @@ class Shell(InspectCase):
     def test_ctrl_c_ends_the_command_and_not_the_shell(self):
         self.open_shell()
         for wait in "input()", "signal.pause()":
-            self.session.type(f"""{PYTHON} -c 'import signal; signal.signal(2, signal.SIG_DFL); print(6 * 7); {wait}'\n""")
+            script = f"import signal; signal.signal(signal.SIGINT, signal.SIG_DFL); print(6 * 7); {wait}"
+            self.session.type(f"{PYTHON} -c '{script}'\n")
             self.session.expect("42\r")
             self.session.type("\x03")
             self.session.expect("counter[#$] ")

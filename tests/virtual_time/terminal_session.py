@@ -51,9 +51,9 @@ class TerminalSession:
         """Reads until the pattern has appeared, and returns its match."""
         deadline = time.monotonic() + PATIENCE
         while not (match := re.search(pattern, self.unread, re.DOTALL)):
+            assert not re.search(r"^status \d+\r", self.unread, re.MULTILINE), (pattern, self.unread)
             assert select.select([self.master], [], [], max(0, deadline - time.monotonic()))[0], (pattern, self.unread)
             self.unread += os.read(self.master, 65536).decode(errors="replace")
-            assert "status " in pattern or not re.search(r"^status \d+\r", self.unread, re.MULTILINE), self.unread
         self.unread = self.unread[match.end():]
         return match
 

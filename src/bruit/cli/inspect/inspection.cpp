@@ -80,7 +80,7 @@ std::string describe_sameness(const StoppedRun& run, const workbench::RunSurvey&
                               const std::optional<InspectedFinding>& finding) {
   const workbench::TestRecord& record = survey.run.record;
   const std::vector<std::string> violations = record.verdict.texts(workbench::Severity::violation);
-  const std::string outcome =
+  std::string outcome =
       violations.empty() ? "The whole test has no violation.\n"
                          : fmt::format("The test's failure: {}\n",
                                        violations.front().substr(0, violations.front().find('\n')));

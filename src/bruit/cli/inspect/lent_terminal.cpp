@@ -14,12 +14,13 @@ namespace bruit::cli {
 
 bool has_terminal() { return ::tcgetpgrp(STDIN_FILENO) == ::getpgrp(); }
 
-LentTerminal::LentTerminal() : group_of_parent_(::getpgid(::getppid())) {
+LentTerminal::LentTerminal() {
+  // A shell with job control takes the foreground as soon as bruit has ended, and must keep it.
+  const bool is_own_job = ::getpgid(::getppid()) != ::getpgrp();
   ::tcgetattr(STDIN_FILENO, &modes_);
   std::array<int, 2> ends{};
-  if (!platform::open_pipe(ends) || (keeper_ = ::fork()) < 0) {
-    throw std::system_error(errno, std::generic_category(), "cannot start a process");
-  }
+  keeper_ = platform::open_pipe(ends) ? ::fork() : -1;
+  if (keeper_ < 0) throw std::system_error(errno, std::generic_category(), "cannot fork");
   const platform::Descriptor from_parent(ends[0]);
   to_keeper_ = platform::Descriptor(ends[1]);
   if (keeper_ > 0) return;
@@ -29,20 +30,19 @@ LentTerminal::LentTerminal() : group_of_parent_(::getpgid(::getppid())) {
   platform::close_descriptors_from(STDERR_FILENO);
   for (char byte = 0; ::read(STDOUT_FILENO, &byte, 1) < 0 && errno == EINTR;) {
   }
-  restore();
+  restore(/*takes_foreground=*/!is_own_job);
   ::_exit(0);
 }
 
 LentTerminal::~LentTerminal() {
-  restore();
+  restore(/*takes_foreground=*/true);
   ::kill(keeper_, SIGKILL);
   workbench::wait_for_end(keeper_);
 }
 
-// The user's own shell takes the foreground as soon as bruit has ended, and must keep it.
-void LentTerminal::restore() const {
+void LentTerminal::restore(bool takes_foreground) const {
   const auto previous = ::signal(SIGTTOU, SIG_IGN);
-  if (::tcgetpgrp(STDIN_FILENO) != group_of_parent_) ::tcsetpgrp(STDIN_FILENO, ::getpgrp());
+  if (takes_foreground) ::tcsetpgrp(STDIN_FILENO, ::getpgrp());
   ::tcsetattr(STDIN_FILENO, TCSANOW, &modes_);
   ::signal(SIGTTOU, previous);
 }

@@ -23,10 +23,9 @@ class LentTerminal {
   LentTerminal& operator=(const LentTerminal&) = delete;
 
  private:
-  void restore() const;
+  void restore(bool takes_foreground) const;
 
   termios modes_{};
-  pid_t group_of_parent_;
   pid_t keeper_ = 0;
   platform::Descriptor to_keeper_;  // The keeper acts when this closes.
 };
