@@ -46,7 +46,7 @@ with tempfile.TemporaryDirectory() as store:
         found = subprocess.run([bruit, "hunt", "-w", "lin-kv", "--seed", "1", "--store", store, *raft],
                                capture_output=True, text=True)
         set_viewport(driver, 1280, 860)
-        open_report(driver, found.stdout.split("Report: ")[1].strip())
+        open_report(driver, found.stdout.split("Report: ")[1].splitlines()[0])
         scroll_to(driver, "spacetime-section")
         driver.save_screenshot(os.path.join(folder, "report-failure.png"))
         set_viewport(driver, 1280, 760)

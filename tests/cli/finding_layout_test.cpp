@@ -65,6 +65,15 @@ Replay   bruit replay store/hunt/finding.txt --app bruit.toml
 )");
 }
 
+TEST(FindingLayout, EndsWithTheCommandThatInspectsTheFinding) {
+  EXPECT_EQ(
+      lay_out({.headline = "The check failed.",
+               .next = {"Replay", "bruit replay f", true},
+               .inspect_command = "bruit replay f --inspect db"},
+              {.is_terminal = true, .columns = 20}),
+      "\n\nThe check failed.\nReplay   bruit replay f\nInspect  bruit replay f --inspect db\n");
+}
+
 TEST(FindingLayout, HasEveryLineThatAPipeGets) {
   const workbench::TestOutcome outcome = failed_check();
   const std::string text = laid_out(outcome, {.is_terminal = true, .columns = 200});

@@ -132,7 +132,8 @@ TEST(HuntFindings, AreKeptHoweverThePathOfTheStoreIsWritten) {
     EXPECT_EQ(hunted.code, 1) << store << hunted.err;
     const std::size_t report = hunted.out.find("Report: ");
     ASSERT_NE(report, std::string::npos) << hunted.out;
-    const std::string path = hunted.out.substr(report + 8, hunted.out.size() - report - 9);
+    const std::string path =
+        hunted.out.substr(report + 8, hunted.out.find('\n', report) - report - 8);
     EXPECT_TRUE(std::filesystem::exists(path)) << path;
   }
 }
