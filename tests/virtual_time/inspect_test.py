@@ -170,6 +170,22 @@ class Details(InspectCase):
         self.assertRegex(self.inspect("test", *flags, status=1).stderr, "(?s)Active faults: cut .*timed out")
         self.assertEqual(self.inspect("test", *flags, "--heal").stdout, "ant .\n")
 
+    def test_a_paused_service_stays_paused_unless_it_is_healed(self):
+        self.write_counter()
+        flags = [*self.faults("1500ms pause counter"), "--at", "2s", "--run",
+                 "cd $BRUIT_DIR; cat count; sleep 9; cat count"]
+        before, after = self.inspect("counter", *flags).stdout.split()
+        self.assertEqual(before, after)
+        before, after = self.inspect("counter", *flags, "--heal").stdout.split()
+        self.assertEqual(int(after), int(before) + 9)
+
+    def test_a_command_under_test_stops_just_before_the_call_of_its_crash(self):
+        self.put("bruit.toml", 'load = "echo one > a; echo two > b"\ncheck = "cat b"\n')
+        faults = self.faults("0s kill test before change 3", "1s restart test")
+        for flags in [], ["--heal"]:
+            ended = self.inspect("test", *faults, *flags, "--at", "fault", "--run", "cat a; sleep 9; cat b", status=1)
+            self.assertEqual(ended.stdout, "one\n")
+
     def test_a_service_that_exits_is_restarted_and_the_steps_stay_frozen(self):
         self.write({"brief": "echo started >> $BRUIT_DIR/starts; sleep 20", "idle": "sleep 1d"},
                    load="sleep 3; echo late > late")
@@ -289,6 +305,11 @@ class Debugger(InspectCase):
             session.status()
             wait_until(lambda: not session.processes())
             self.assertTrue(session.is_restored())
+
+
+class OrdinaryDebugger(Debugger):
+    user = NOBODY
+    test_gdb_has_the_terminal_and_ends_with_bruit = None  # The terminal belongs to root.
 
 
 class Findings(InspectCase):
