@@ -2,7 +2,7 @@
 import re
 import subprocess
 
-from application_case import PYTHON, SMALL, ApplicationCase
+from application_case import DATE, PYTHON, SMALL, ApplicationCase
 from harness import BRUIT, NODES
 
 # The first messages of PostgreSQL's protocol. The client then sends one statement on each of two connections.
@@ -61,7 +61,7 @@ class Explain(ApplicationCase):
         self.assertNotIn("handshakes", self.events())
 
     def test_the_two_requests_of_a_race_are_named(self):
-        self.bruit("test", "--app", NODES.parents[2] / "examples/applications/signup", "--seed", 1,
+        self.bruit("test", "--app", NODES.parents[2] / "examples/applications/signup", "--seed", 1, "--date", DATE,
                    *self.faults("0s race test -> api segment 1"), status=1,
                    env={"PATH": "/usr/bin:/bin", "PYTHONDONTWRITEBYTECODE": "1"})
         for role in "original", "copy":
