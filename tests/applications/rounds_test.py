@@ -11,7 +11,7 @@ from corpus_test import CORPUS, FOUND_AFTER, CorpusCase
 from examples_test import EXAMPLES, cpu_seconds
 from races_test import IDLE
 
-ROUND_SIZES_OF_0_9 = {"shop": 149, "signup": 144, "jobs": 294, "lock": 155, "payments": 0}
+ROUND_SIZES_OF_0_9 = {"shop": 149, "signup": 144, "jobs": 294, "lock": 155, "payments": 259}
 FOUND_AFTER_IN_0_9 = {
     "corpus": {"bee-queue": 2, "bullmq": 2, "postgres-js": 2, "socketio-postgres-adapter": 2, "redis-sentinel": 3,
                "beanstalkd": 5, "knex-migration": 31, "registry-tag": 27},

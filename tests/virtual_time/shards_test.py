@@ -42,7 +42,7 @@ class Shards(Case):
         self.assertEqual(dict(of_nine, seconds=0), dict(plain, seconds=0))
 
     def test_a_launcher_counts_only_with_a_flag_of_shards(self):
-        slurm = dict(os.environ, SLURM_PROCID="2", SLURM_NTASKS="4")
+        slurm = dict(os.environ, SLURM_PROCID="2", SLURM_STEP_NUM_TASKS="4")
         plain = self.bruit("hunt", "--seed", 1, "--tests", 16, "--strategy", "tree", env=slurm)
         self.assertEqual(plain.results["seed"], 1)
         self.assertEqual(list(self.directory.iterdir()), [])

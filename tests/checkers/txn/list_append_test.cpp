@@ -67,6 +67,16 @@ TEST(ListAppend, IntermediateRead) {
   ASSERT_EQ(result.findings.intermediate_reads.size(), 1U);
 }
 
+TEST(ListAppend, ACompleteCheckFindsOneTransactionsAppendsInTheWrongOrder) {
+  const auto check = [](const std::string& read) {
+    const Ops txns{"ok [[:append 1 1] [:append 2 1] [:append 1 2] [:append 1 3]]", read};
+    return told(
+        check_list_append(concurrent(Values::lists, txns), default_models, CycleSearch::complete));
+  };
+  EXPECT_THAT(check("ok [[:r 1 [2 1 3]]]"), ElementsAre("cyclic-versions"));
+  EXPECT_THAT(check("ok [[:r 1 [1 2 3]]]"), IsEmpty());
+}
+
 TEST(ListAppend, OwnIntermediateReadsAreNone) {
   const TxnResult result =
       check_concurrent({"ok [[:append 1 1] [:r 1 [1]] [:append 1 2]]", "ok [[:r 1 [1 2]]]"});

@@ -65,17 +65,20 @@ TEST(ShardFlag, OpenMpiSaysItsRankAndSize) {
 }
 
 TEST(ShardFlag, SrunSaysItsProcessAndHowMany) {
-  EXPECT_EQ(shard("", {{"SLURM_PROCID", "2"}, {"SLURM_NTASKS", "5"}}), (Shard{2, 5}));
   EXPECT_EQ(
       shard("", {{"SLURM_PROCID", "2"}, {"SLURM_STEP_NUM_TASKS", "3"}, {"SLURM_NTASKS", "5"}}),
       (Shard{2, 3}));
+}
+
+TEST(ShardFlag, ABatchScriptWithoutSrunDoesAllTheWork) {
+  EXPECT_EQ(shard("", {{"SLURM_PROCID", "0"}, {"SLURM_NTASKS", "5"}}), (Shard{0, 1}));
 }
 
 TEST(ShardFlag, UnderMpirunInASlurmJobOpenMpiKnowsBetter) {
   EXPECT_EQ(shard("", {{"OMPI_COMM_WORLD_RANK", "3"},
                        {"OMPI_COMM_WORLD_SIZE", "4"},
                        {"SLURM_PROCID", "0"},
-                       {"SLURM_NTASKS", "4"}}),
+                       {"SLURM_STEP_NUM_TASKS", "4"}}),
             (Shard{3, 4}));
 }
 
@@ -119,7 +122,7 @@ TEST(ShardFlag, WithoutAFlagGnuParallelIsNotAsked) {
 TEST(ShardFlag, VariablesThatAreNoNumbersAreNamed) {
   EXPECT_THAT(refusal("", {{"OMPI_COMM_WORLD_RANK", "x"}, {"OMPI_COMM_WORLD_SIZE", "4"}}),
               AllOf(HasSubstr("OMPI_COMM_WORLD_RANK"), HasSubstr("--shard 0/1")));
-  EXPECT_THAT(refusal("", {{"SLURM_PROCID", "5"}, {"SLURM_NTASKS", "5"}}), HasSubstr("Slurm"));
+  EXPECT_THAT(refusal("", {{"SLURM_PROCID", "5"}, {"SLURM_STEP_NUM_TASKS", "5"}}), HasSubstr("Slurm"));
 }
 
 }  // namespace

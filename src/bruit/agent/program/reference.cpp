@@ -18,7 +18,7 @@ std::vector<terminal::CommandGuide> command_guides() {
        "# Give each run and subscribe its own terminal\n"
        "bruit-agent keygen cluster.key\n"
        "bruit-agent run --name a --listen 127.0.0.1:7401 --secret-file cluster.key --data-dir a "
-       "--socket a.sock\n"
+       "--socket a.sock --join 127.0.0.1:7402\n"
        "bruit-agent run --name b --listen 127.0.0.1:7402 --secret-file cluster.key --data-dir b "
        "--socket b.sock --join 127.0.0.1:7401\n"
        "bruit-agent subscribe --socket b.sock purges\n"
@@ -30,7 +30,7 @@ std::vector<terminal::CommandGuide> command_guides() {
       {"bruit-agent run",
        "--config --name --listen --join --key-file --data-dir --socket --client-listen",
        "bruit-agent run --name a --listen 127.0.0.1:7401 --secret-file cluster.key --data-dir a "
-       "--socket a.sock\n"
+       "--socket a.sock --join 127.0.0.1:7402\n"
        "bruit-agent run --name b --listen 127.0.0.1:7402 --secret-file cluster.key --data-dir b "
        "--socket b.sock --join 127.0.0.1:7401\n"
        "bruit-agent run --config agent.toml\n"},

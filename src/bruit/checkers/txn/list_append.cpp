@@ -46,6 +46,23 @@ std::optional<Unjudgeable> find_other_mops(const TxnHistory& history) {
       first + " is neither a read nor an append; check the workload (-w)"};
 }
 
+// Two appends of one transaction that the list has in the opposite order. No cycle shows that,
+// because a transaction does not depend on itself.
+void find_reversed_appends(const ListRecords& records, std::uint32_t key, const VersionOrder& order,
+                           Findings& findings) {
+  const ListAppend* previous = nullptr;  // the last one that the list has
+  for (const ListAppend& append : records.appends(key)) {
+    const std::uint32_t slot = order.slots.find(append.element);
+    if (!append.is_possible() || slot == ElementIndex::none) continue;
+    if (previous != nullptr && previous->op == append.op &&
+        slot < order.slots.find(previous->element)) {
+      findings.cyclic_versions.push_back({records.keys().key(key), {previous->element, append.element}});
+      return;
+    }
+    previous = &append;
+  }
+}
+
 }  // namespace
 
 TxnResult check_list_append(const TxnHistory& history, const ModelSet& models, CycleSearch search) {
@@ -63,6 +80,7 @@ TxnResult check_list_append(const TxnHistory& history, const ModelSet& models, C
     order.find(records, key);
     dependencies.add_edges(key, order);
     anomalies.find(key, order, dependencies.has_every_writer(), findings);
+    if (search == CycleSearch::complete) find_reversed_appends(records, key, order, findings);
   }
   if (auto failure = anomalies.failure()) return unjudged(Values::lists, *std::move(failure));
   anomalies.sort(findings);

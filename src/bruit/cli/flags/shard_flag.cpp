@@ -71,9 +71,9 @@ std::optional<Named> task(const Environment& environment) {
   const auto rank = variable(environment, "OMPI_COMM_WORLD_RANK");
   const auto size = variable(environment, "OMPI_COMM_WORLD_SIZE");
   if (rank && size) return Named{checked(*rank, *size, "Open MPI"), "Open MPI"};
+  // A batch script has SLURM_PROCID and SLURM_NTASKS too, although only one process runs it.
   const auto process = variable(environment, "SLURM_PROCID");
-  auto tasks = variable(environment, "SLURM_STEP_NUM_TASKS");
-  if (!tasks) tasks = variable(environment, "SLURM_NTASKS");
+  const auto tasks = variable(environment, "SLURM_STEP_NUM_TASKS");
   if (process && tasks) return Named{checked(*process, *tasks, "Slurm"), "Slurm"};
   return std::nullopt;
 }

@@ -4,7 +4,7 @@
 //   --shard 2/8         the third of eight, counted from 0
 //   --shard /8          one of eight; which one, GNU parallel says (PARALLEL_SEQ, from 1)
 //   Open MPI            OMPI_COMM_WORLD_RANK of OMPI_COMM_WORLD_SIZE
-//   Slurm, srun         SLURM_PROCID of SLURM_STEP_NUM_TASKS, or SLURM_NTASKS if that is not set
+//   Slurm, srun         SLURM_PROCID of SLURM_STEP_NUM_TASKS
 //   Slurm, job array    SLURM_ARRAY_TASK_ID of SLURM_ARRAY_TASK_COUNT, from SLURM_ARRAY_TASK_MIN in
 //                       steps of SLURM_ARRAY_TASK_STEP
 //
