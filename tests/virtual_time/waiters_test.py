@@ -30,16 +30,21 @@ class Waiters(WaiterCase):
             self.skipTest("needs Linux 5.6")
         # A repetition of a call with two stops would take four switches.
         allowed = self.run_waiters("poll", 0)[1] + WAITERS * 200 * 2
-        for kind in ("poll", "large-poll", "masked-poll", "select", "epoll", "read", "accept", "receive", "child",
-                     "signal", "signal-file"):
+        for kind in ("poll", "large-poll", "masked-poll", "select", "epoll", "read", "accept", "receive",
+                     "receive-tcp", "child", "signal", "signal-file"):
             with self.subTest(kind):
                 self.assertLess(self.run_waiters(kind)[1], allowed)
+
+    def test_a_waiter_wakes_after_a_change_that_only_the_virtual_network_knows(self):
+        for kind in "shut-down-receive", "shut-down-poll", "shut-down-epoll":
+            with self.subTest(kind):
+                self.run_waiters(kind, 2)
 
     def test_a_run_is_the_same_if_the_tracer_cannot_copy_descriptors(self):
         def allow_few_files():
             resource.setrlimit(resource.RLIMIT_NOFILE, (64, 64))
 
-        for kind in "select", "epoll", "read":
+        for kind in "select", "epoll", "read", "receive-tcp":
             usual = self.run_waiters(kind)[0]
             for obstacle in refusing(SYS_PIDFD_GETFD), allow_few_files:
                 with self.subTest(kind=kind, obstacle=obstacle):

@@ -47,6 +47,19 @@ def receive():
     return lambda: near.recv(1), lambda _: far.send(b"x")
 
 
+def receive_tcp():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        far, near = socket.create_connection(listener.getsockname()), listener.accept()[0]
+    return lambda: near.recv(1), lambda _: far.send(b"x")
+
+
+def shut_down(wait):
+    """The kernel does not see this shutdown of a virtual socket."""
+    near = socket.socket(type=socket.SOCK_DGRAM)
+    near.connect(("127.0.0.1", 9))
+    return lambda: wait(near) is not None, lambda _: near.shutdown(socket.SHUT_RD)
+
+
 def child():
     pid = os.posix_spawnp("sleep", ["sleep", "1d"], os.environ)
     return lambda: os.waitpid(pid, 0), lambda _: os.kill(pid, signal.SIGTERM)
@@ -70,6 +83,10 @@ KINDS = {
     "read": lambda: on_pipe(lambda source: os.read(source, 1)),
     "accept": accept,
     "receive": receive,
+    "receive-tcp": receive_tcp,
+    "shut-down-receive": lambda: shut_down(lambda near: near.recv(1)),
+    "shut-down-poll": lambda: shut_down(poll),
+    "shut-down-epoll": lambda: shut_down(epoll),
     "child": child,
     "signal": lambda: (lambda: signal.sigwait([signal.SIGUSR1]), send_signal),
     "signal-file": signal_file,

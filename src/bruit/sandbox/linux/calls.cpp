@@ -11,6 +11,7 @@
 #include "bruit/sandbox/linux/filter/call_classes.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/handlers/file_time_calls.h"
+#include "bruit/sandbox/linux/handlers/outlook.h"
 #include "bruit/sandbox/linux/host/line_buffering.h"
 #include "bruit/sandbox/linux/processes/own_processes.h"
 #include "bruit/sandbox/linux/processor/vdso.h"
@@ -102,6 +103,7 @@ std::span<const HostRule> host_rules(bool has_network) {
 Next handle_call(Machine& machine, Thread& thread) {
   const Registers previous = thread.tracee.call();
   thread.tracee.enter_call();
+  thread.awaited.reset();
   if (ends_short_write(thread)) return Next::run;
   // A signal handler may make other calls before the repeated one.
   const Registers& call = thread.tracee.call();
@@ -218,6 +220,7 @@ Next await_change(Machine& machine, Thread& thread, Deadline deadline, long time
   }
   thread.outside = outside;
   thread.endings_when_parked = machine.endings;
+  watch_awaited_files(machine, thread);
   if (outside != nullptr) thread.retry_at = machine.now + outside_retry_interval;
   return machine.hold(thread, Wait::change, deadline, timeout_result);
 }

@@ -19,6 +19,7 @@
 
 #include "bruit/sandbox/linux/clock_pages.h"
 #include "bruit/sandbox/linux/container/pretended_user.h"
+#include "bruit/sandbox/linux/descriptor_copy.h"
 #include "bruit/sandbox/linux/door.h"
 #include "bruit/sandbox/linux/host/disk.h"
 #include "bruit/sandbox/linux/host/file_times.h"
@@ -83,6 +84,7 @@ enum class FileKind : std::uint8_t {
 
 struct OpenFile {
   FileKind kind = FileKind::plain;
+  FileId inode{};  // Descriptors with different ones do not share their open file.
   bool blocks_reads = false;
   bool blocks_writes = false;
   std::map<int, timeval> socket_options{};  // those that were needed so far
@@ -91,7 +93,7 @@ struct OpenFile {
   bool is_epoll = false;
   bool is_named_pipe = false;
   // The tracer's own descriptor (handlers/outlook.h). It must not keep the file open for longer.
-  std::shared_ptr<Descriptor> copy{};
+  std::shared_ptr<DescriptorCopy> copy{};
   // These are known only on a host.
   SocketId socket = 0;                // if it belongs to the virtual network
   bool can_sync = false;              // It is a file or a directory.
@@ -180,6 +182,16 @@ struct PipeWait {
   Descriptor reader{};                // The tracer's own; it is open exactly if the thread reads.
 };
 
+// A descriptor for which a call had nothing to report (handlers/outlook.h).
+struct AwaitedFile {
+  std::weak_ptr<DescriptorCopy> copy{};  // It expires when the descriptor is closed or configured.
+  short events = 0;                      // of poll()
+  std::uint64_t wakeups = 0;             // of the copy, at that time
+  SocketId socket = 0;                   // as in OpenFile, like the next one
+  bool is_epoll = false;
+  bool may_be_watched = false;  // by Machine::copy_watcher
+};
+
 // The intercepted calls that a thread has made since it last waited.
 struct Turn {
   std::uint32_t calls = 0;
@@ -216,6 +228,9 @@ struct Thread {
   bool repeats_in_place = false;  // It is stopped before that call already.
   // Machine::endings when that call last had nothing to report. A signal resets it.
   std::optional<std::uint64_t> endings_when_parked{};
+  // Set only if the call has nothing to report until one of these is ready, a process ends, or the
+  // thread gets a signal.
+  std::optional<std::vector<AwaitedFile>> awaited{};
   bool is_readable = false;  // The descriptor of the repeated call was found ready.
   long transferred = 0;      // the bytes that the repeated call has read or written so far
   std::optional<LockWait> lock_wait{};
@@ -327,6 +342,7 @@ struct Machine {
   ClockPages clock;
   std::mt19937_64 random;
   Ids ids;
+  CopyWatcher copy_watcher;
   std::map<pid_t, Nanos> start_times;  // by the real id of a thread, which they outlast as ids do
   std::list<Process> processes;        // in the order of their creation
   std::list<Thread> threads;           // likewise

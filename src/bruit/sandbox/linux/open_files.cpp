@@ -60,7 +60,7 @@ OpenFile open_file_of(const Machine& machine, Thread& thread, int descriptor) {
   const std::string path = thread.tracee.link_of(descriptor);
   struct stat status {};
   if (::stat(path.c_str(), &status) != 0) return {};
-  OpenFile file{.kind = kind_of_file(machine, path, status)};
+  OpenFile file{.kind = kind_of_file(machine, path, status), .inode = id_of(status)};
   file.is_named_pipe = file.kind == FileKind::pipe && is_named_pipe(path);
   if (file.is_named_pipe && !is_own_pipe(machine, thread.tracee.path_of(descriptor))) {
     file.kind = FileKind::outside;
@@ -91,8 +91,13 @@ bool is_named_pipe(const std::string& path) {
          file_system_of(path) != PIPEFS_MAGIC;
 }
 
-void forget_open_files(Machine& machine) {
-  for (Process& process : machine.processes) process.files.clear();
+void forget_open_file(Machine& machine, Thread& thread) {
+  struct stat status {};
+  if (::stat(thread.tracee.link_of(thread.tracee.int_arg(0)).c_str(), &status) != 0) return;
+  for (Process& process : machine.processes) {
+    std::erase_if(process.files,
+                  [&](const auto& entry) { return entry.second.inode == id_of(status); });
+  }
 }
 
 std::optional<timeval> socket_option(Machine& machine, Thread& thread, int name) {

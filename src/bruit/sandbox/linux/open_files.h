@@ -18,8 +18,9 @@ Word flags_of_file(Thread& thread, int descriptor);
 
 bool is_named_pipe(const std::string& path);
 
-// Call this when a property of an open file changes, because any process may share that file.
-void forget_open_files(Machine& machine);
+// Call this when the thread's call changes a property of the open file in its first argument. Any
+// process may share that file.
+void forget_open_file(Machine& machine, Thread& thread);
 
 // An option of level SOL_SOCKET of the call's descriptor, which open_file_of() has found to be a
 // socket. An int is in `tv_sec`. Returns nothing if the kernel was asked in place of the call,

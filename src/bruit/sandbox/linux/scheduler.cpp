@@ -13,6 +13,7 @@
 #include "bruit/sandbox/linux/filter/call_filter.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/futexes.h"
+#include "bruit/sandbox/linux/handlers/outlook.h"
 #include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/processor/instructions.h"
 #include "bruit/sandbox/linux/processor/spins.h"
@@ -101,9 +102,22 @@ bool Scheduler::run_round() {
   }
   find_changed_futexes(machine_);
   bool has_run = false;
+  std::optional<Lookout> lookout;
   for (Thread* thread : candidates()) {
     if (machine_.is_halted) break;
-    if (thread->has_ended || machine_.has_ended() || !wake(machine_, *thread)) continue;
+    if (thread->has_ended || machine_.has_ended()) continue;
+    // This stands for a turn in vain. The kernel's wakeups may vary between runs, so they must
+    // affect neither the candidates nor the number of rounds.
+    if (thread->wait == Wait::change && thread->seen_changes != machine_.changes) {
+      if (!lookout) lookout.emplace(machine_);
+      if (lookout->sees_nothing_for(*thread)) {
+        thread->seen_changes = machine_.changes;
+        has_run = true;
+        continue;
+      }
+    }
+    lookout.reset();
+    if (!wake(machine_, *thread)) continue;
     take_turn(*thread);
     has_run = true;
   }

@@ -48,8 +48,9 @@ std::string Tracee::link_of(int descriptor) const {
 }
 
 std::string Tracee::proc_link(const std::string& name) const {
-  std::error_code ignored;
-  return std::filesystem::read_symlink(proc_path(name), ignored);
+  std::array<char, PATH_MAX> target;
+  const ssize_t size = ::readlink(proc_path(name).c_str(), target.data(), target.size());
+  return {target.data(), static_cast<std::size_t>(std::max<ssize_t>(size, 0))};
 }
 
 std::string Tracee::path_of(int descriptor) const {

@@ -90,7 +90,7 @@ std::optional<Next> on_appending_flags(Machine& machine, Thread& thread) {
       !writes_append_only_file(machine, thread, tracee.int_arg(0))) {
     return std::nullopt;
   }
-  forget_open_files(machine);
+  forget_open_file(machine, thread);
   return finish(thread, tracee.substitute(tracee.call_with(2, tracee.arg(2) | O_APPEND)));
 }
 

@@ -105,7 +105,7 @@ Next on_fcntl(Machine& machine, Thread& thread) {
     case F_DUPFD_CLOEXEC:
       return on_copy(machine, thread);
     case F_SETFL:
-      forget_open_files(machine);
+      forget_open_file(machine, thread);
       return Next::run;
     case F_SETPIPE_SZ:
       return on_change(machine, thread);
@@ -131,7 +131,7 @@ Next on_fcntl(Machine& machine, Thread& thread) {
 Next on_ioctl(Machine& machine, Thread& thread) {
   const auto request = static_cast<unsigned>(thread.tracee.arg(1));
   if (request != FIONBIO) return report(machine, thread, "request " + std::to_string(request));
-  forget_open_files(machine);
+  forget_open_file(machine, thread);
   return Next::run;
 }
 
@@ -142,7 +142,7 @@ Next on_setsockopt(Machine& machine, Thread& thread) {
   const int name = thread.tracee.int_arg(2);
   if (thread.tracee.int_arg(1) != SOL_SOCKET) return Next::run;
   if (name == SO_RCVTIMEO || name == SO_SNDTIMEO) {
-    forget_open_files(machine);
+    forget_open_file(machine, thread);
   } else if (std::find(harmless.begin(), harmless.end(), name) == harmless.end()) {
     return report(machine, thread, name_of_option(SOL_SOCKET, name));
   }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "bruit/sandbox/linux/filter/call_names.h"
+#include "bruit/sandbox/linux/network/readiness.h"
 #include "bruit/sandbox/linux/open_files.h"
 #include "bruit/sandbox/linux/signals.h"
 
@@ -43,26 +44,48 @@ const OpenFile* copied_file(const Machine& machine, Thread& thread, int descript
     process.handle = spare_descriptor(::syscall(pidfd_open_number, process.pid, 0));
   }
   if (!file.copy) {
-    file.copy = std::make_shared<Descriptor>(
+    file.copy = std::make_shared<DescriptorCopy>(
         spare_descriptor(::syscall(pidfd_getfd_number, process.handle->get(), descriptor, 0)));
   }
-  return file.copy->is_open() ? &file : nullptr;
+  return file.copy->descriptor().is_open() ? &file : nullptr;
+}
+
+// The watcher polls a file at any time, and for the tracer a signalfd is never ready. It would thus
+// take the event of a signalfd out of the program's epoll instance.
+AwaitedFile awaited_file(const OpenFile& file, short events) {
+  return {.copy = file.copy,
+          .events = events,
+          .wakeups = file.copy->wakeups(),
+          .socket = file.socket,
+          .is_epoll = file.is_epoll,
+          .may_be_watched = !file.is_epoll && file.kind != FileKind::signals};
+}
+
+// For a call without descriptors.
+Outlook nothing_if(bool has_nothing, Thread& thread) {
+  if (has_nothing) thread.awaited.emplace();
+  return has_nothing ? Outlook::nothing : Outlook::unknown;
 }
 
 // A signalfd shows the signals of whoever polls it, and a mask may unblock a pending signal. So the
 // thread itself must have found nothing since its last signal.
 Outlook outlook_of_entries(Machine& machine, Thread& thread, std::vector<pollfd> entries) {
   bool depends_on_signals = mask_of_call(thread.tracee) != 0;
+  bool has_named_pipe = false;  // Its end may come without an event.
+  std::vector<AwaitedFile> awaited;
   for (pollfd& entry : entries) {
     if (entry.fd < 0) continue;
     const OpenFile* const file = copied_file(machine, thread, entry.fd);
     if (file == nullptr) return Outlook::unknown;
-    entry.fd = file->copy->get();
+    entry.fd = file->copy->descriptor().get();
+    awaited.push_back(awaited_file(*file, entry.events));
+    has_named_pipe = has_named_pipe || file->is_named_pipe;
     depends_on_signals = depends_on_signals || file->kind == FileKind::signals ||
                          (file->is_epoll && machine.has_signals_in_epoll);
   }
   if (depends_on_signals && !thread.endings_when_parked) return Outlook::unknown;
   const int count = ::poll(entries.data(), entries.size(), 0);
+  if (count == 0 && !has_named_pipe) thread.awaited = std::move(awaited);
   if (count == 0) return Outlook::nothing;
   return count < 0 || depends_on_signals ? Outlook::unknown : Outlook::ready;
 }
@@ -124,11 +147,50 @@ Outlook outlook_of_read(Machine& machine, Thread& thread) {
 }
 
 Outlook outlook_of_child_wait(Machine& machine, Thread& thread) {
-  return thread.endings_when_parked == machine.endings ? Outlook::nothing : Outlook::unknown;
+  return nothing_if(thread.endings_when_parked == machine.endings, thread);
 }
 
 Outlook outlook_of_signal_wait(Machine&, Thread& thread) {
-  return thread.endings_when_parked ? Outlook::nothing : Outlook::unknown;
+  return nothing_if(thread.endings_when_parked.has_value(), thread);
+}
+
+void watch_awaited_files(Machine& machine, const Thread& thread) {
+  if (!thread.awaited) return;
+  for (const AwaitedFile& file : *thread.awaited) {
+    const std::shared_ptr<DescriptorCopy> copy = file.copy.lock();
+    if (copy && file.may_be_watched) machine.copy_watcher.watch(*copy, file.events);
+  }
+}
+
+Lookout::Lookout(const Machine& machine)
+    : machine_(machine),
+      has_unusual_sockets_(machine.network() != nullptr &&
+                           machine.network()->has_unusual_sockets(machine.host->index)) {
+  machine.copy_watcher.collect();
+}
+
+// The kernel does not know all events of an unusual socket (network/readiness.h).
+bool Lookout::is_unchanged(const AwaitedFile& file) const {
+  if (has_unusual_sockets_) {
+    const Socket* const socket = machine_.network()->find(file.socket);
+    if (file.is_epoll || (socket != nullptr && is_unusual(*socket))) return false;
+  }
+  const std::shared_ptr<DescriptorCopy> copy = file.copy.lock();
+  if (!copy) return false;
+  if (copy->is_watched_for(file.events)) return copy->wakeups() == file.wakeups;
+  pollfd entry{copy->descriptor().get(), file.events, 0};
+  return ::poll(&entry, 1, 0) == 0;
+}
+
+// Any call of a process first writes the expirations of its timers.
+bool Lookout::sees_nothing_for(const Thread& thread) const {
+  const auto has_expired = [](const auto& each) { return each.second->unwritten_expirations > 0; };
+  return thread.awaited && !thread.may_have_signal &&
+         thread.endings_when_parked == machine_.endings && thread.outside == nullptr &&
+         machine_.neighbourhood.outside == nullptr &&
+         std::ranges::none_of(thread.process->timer_files, has_expired) &&
+         std::ranges::all_of(*thread.awaited,
+                             [this](const AwaitedFile& file) { return is_unchanged(file); });
 }
 
 }  // namespace bruit::sandbox

@@ -26,6 +26,8 @@ struct SocketCall {
   void remark(std::string what) const { machine.note(Incident::Kind::remark, std::move(what)); }
   // Parks the thread. `timeout` is SO_RCVTIMEO or SO_SNDTIMEO.
   Next wait(int timeout) const;
+  // Parks the thread until its socket has a datagram, a connection or an error.
+  Next await_signal_byte() const;
   // Makes the socket unwritable (far_end.h). It takes the place of the call, so finish() follows.
   void plug() const;
 

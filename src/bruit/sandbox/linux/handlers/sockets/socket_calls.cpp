@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "bruit/sandbox/linux/handlers/outlook.h"
 #include "bruit/sandbox/linux/handlers/sockets/socket_call.h"
 #include "bruit/sandbox/linux/handlers/transfer.h"
 #include "bruit/sandbox/linux/network/netlink.h"
@@ -150,7 +151,7 @@ Next accept_connection(const SocketCall& call) {
   Tracee& tracee = call.tracee;
   if (listener.state != SocketState::listening) return call.finish(-EINVAL);
   if (listener.unaccepted.empty())
-    return call.blocks ? call.wait(SO_RCVTIMEO) : call.finish(-EAGAIN);
+    return call.blocks ? call.await_signal_byte() : call.finish(-EAGAIN);
   const long descriptor =
       open_unix_socket(call.thread, tracee.number() == SYS_accept4 ? tracee.int_arg(3) : 0);
   if (descriptor < 0) return call.finish(descriptor);
@@ -226,6 +227,11 @@ void SocketCall::take_signal_byte() const {
 Next SocketCall::wait(int timeout) const {
   return await_transfer(machine, thread,
                         socket_timeout(socket.option<timeval>(SOL_SOCKET, timeout)));
+}
+
+Next SocketCall::await_signal_byte() const {
+  outlook_of_read(machine, thread);
+  return wait(SO_RCVTIMEO);
 }
 
 // A Unix socket is writable while it uses at most a quarter of its buffer, whose smallest size is

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "bruit/sandbox/linux/handlers/outlook.h"
 #include "bruit/sandbox/linux/handlers/sockets/control_messages.h"
 #include "bruit/sandbox/linux/handlers/sockets/socket_call.h"
 #include "bruit/sandbox/linux/handlers/transfer.h"
@@ -177,7 +178,7 @@ Next receive_datagram(const SocketCall& call, const Transfer& transfer, bool may
   if (socket.error != 0) return call.fail();
   if (socket.datagrams.empty()) {
     if (!may_wait) return call.finish(-EAGAIN);
-    if (!socket.is_read_shut) return call.wait(SO_RCVTIMEO);
+    if (!socket.is_read_shut) return call.await_signal_byte();
     describe_message(call, nullptr, 0);
     return finish_transfer(call, 0);
   }
@@ -244,10 +245,14 @@ Next receive_bytes(const SocketCall& call, const Transfer& transfer, bool may_wa
   if (is_plain && !may_wait && !discards && socket.error == 0 && !socket.is_read_shut) {
     return Next::run;
   }
-  long result = discards ? discard_buffered(call, transfer) : read_buffered(call, transfer);
-  if (result == -EAGAIN && socket.is_read_shut) result = 0;
   long& received = call.thread.transferred;
   const bool needs_bytes = received == 0 || (transfer.flags & MSG_WAITALL) != 0;
+  if (may_wait && needs_bytes && !socket.is_read_shut &&
+      outlook_of_read(call.machine, call.thread) == Outlook::nothing) {
+    return call.wait(SO_RCVTIMEO);
+  }
+  long result = discards ? discard_buffered(call, transfer) : read_buffered(call, transfer);
+  if (result == -EAGAIN && socket.is_read_shut) result = 0;
   if (result == -EAGAIN && may_wait && needs_bytes) return call.wait(SO_RCVTIMEO);
   if (result < 0 && received == 0) return call.finish(result);
   received += std::max(result, 0L);
