@@ -19,7 +19,8 @@ if [ ! -e "$data" ]; then
   sync
 fi
 
-set -- postgres -D "$data" -h "$BRUIT_ADDRESS" -k '' -c shared_buffers=16MB "$@"
+# At its start, PostgreSQL opens as many files as it may use.
+set -- postgres -D "$data" -h "$BRUIT_ADDRESS" -k '' -c shared_buffers=16MB -c max_files_per_process=100 "$@"
 if [ "$(id -u)" = 0 ]; then  # PostgreSQL refuses to run as root.
   set -- setpriv --reuid nobody --regid "$(id -g nobody)" --clear-groups "$@"
 fi

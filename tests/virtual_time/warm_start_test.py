@@ -70,6 +70,24 @@ print(later.getsockname(), os.readlink(f"/proc/self/fd/{later.fileno()}"))""") +
         self.assert_is_same(warm_starts=1)
         self.assertIn(b"asyncio/base_events.py", self.starts.read_bytes())
 
+    def test_a_prologue_includes_the_lookup_of_a_user(self):
+        """Without HOME, Python looks for the user's own modules in this way."""
+        self.write({"s": "env -u HOME " + self.script("""import os, pwd
+found = pwd.getpwuid(os.getuid()), open("/etc/nsswitch.conf").read(), os.stat("/etc/nsswitch.conf")
+import asyncio
+print(found)""") + STAY})
+        self.assert_is_same(warm_starts=1)
+        self.assertIn(b"asyncio/base_events.py", self.starts.read_bytes())
+
+    def test_a_start_at_another_time_is_stored_when_that_time_recurs(self):
+        self.write({"s": HEAVY + STAY})
+        stored = []
+        for time_of_restart in "1s", "2s", "3s", "2s", "2s":
+            before = self.starts.stat().st_size
+            self.run_warm(*self.faults("0s kill s", f"{time_of_restart} restart s"))
+            stored.append((self.starts.stat().st_size > before, self.warm_starts))
+        self.assertEqual(stored, [(True, 0), (False, 1), (False, 1), (True, 1), (False, 2)])
+
     def test_a_short_prologue_is_not_stored(self):
         self.write({"s": f"ls /dev/null{STAY}"})
         self.assert_is_same(warm_starts=0)

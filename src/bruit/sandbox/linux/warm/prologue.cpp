@@ -3,6 +3,7 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/un.h>
 
 #include <algorithm>
 #include <array>
@@ -12,6 +13,7 @@
 
 #include "bruit/sandbox/linux/filter/call_filter.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
+#include "bruit/sandbox/linux/handlers/system_file_calls.h"
 #include "bruit/sandbox/linux/open_files.h"
 #include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/signals.h"
@@ -72,8 +74,8 @@ std::string settings_of(const Tracee& tracee) {
   return text;
 }
 
-std::string key_of(const Machine& machine, const Thread& thread,
-                   const std::map<int, std::string>& descriptors) {
+std::string timeless_key_of(const Machine& machine, const Thread& thread,
+                            const std::map<int, std::string>& descriptors) {
   const Tracee& tracee = thread.tracee;
   RecordWriter key;
   for (const char* const name : {"cmdline", "environ", "auxv", "limits", "personality"}) {
@@ -86,7 +88,6 @@ std::string key_of(const Machine& machine, const Thread& thread,
     key.put_text(state);
   }
   const ClockPages::Data& clock = machine.clock.data();
-  key.put(std::array{clock.monotonic, clock.wall_offset});
   key.put(std::array{clock.reads_left, clock.fast_reads_left});
   const PretendedUser& user = thread.process->user;
   key.put(std::array{user.users, user.groups});
@@ -131,7 +132,9 @@ Prologue::Prologue(Machine& machine, Thread& thread)
     : machine_(&machine),
       thread_(&thread),
       inherited_(descriptors_of(thread.tracee)),
-      key_(key_of(machine, thread, inherited_)),
+      timeless_key_(timeless_key_of(machine, thread, inherited_)),
+      key_(timeless_key_ +
+           bytes_of(std::array{machine.clock.data().monotonic, machine.clock.data().wall_offset})),
       origin_{.ignored_signals = thread.tracee.proc_number("status", "SigIgn:", 16)},
       first_changes_(machine.changes) {}
 
@@ -145,8 +148,19 @@ std::optional<Prologue> Prologue::begin(Machine& machine, Thread& thread) {
   const bool has_standard_streams = prologue.inherited_.contains(STDIN_FILENO) &&
                                     prologue.inherited_.contains(STDOUT_FILENO) &&
                                     prologue.inherited_.contains(STDERR_FILENO);
-  if (!has_standard_streams || prologue.restore()) return std::nullopt;
+  if (!has_standard_streams || prologue.restore() || !prologue.is_worth_storing()) {
+    return std::nullopt;
+  }
   return prologue;
+}
+
+// Many restarts have a time of their own. Their records would fill the file, which would then begin
+// anew and lose the useful ones too.
+bool Prologue::is_worth_storing() const {
+  const StartFile& file = *machine_->neighbourhood.warm_starts;
+  if (!file.has_noted(timeless_key_) || file.has_noted(key_)) return true;
+  file.note(key_);
+  return false;
 }
 
 bool Prologue::restore() {
@@ -171,7 +185,10 @@ bool Prologue::restore() {
 bool Prologue::includes_descriptor(int descriptor, bool reads) {
   if (reads && inherited_.contains(descriptor)) return false;
   const OpenFile file = open_file_of(*machine_, *thread_, descriptor);
-  return file.id ? inputs_.has_opened(*file.id) : !reads || file.kind == FileKind::random;
+  if (!file.id) return !reads || file.kind == FileKind::random;
+  // The only such file that a prologue can open is the constant one of PrologueInputs.
+  const bool is_system_file = status_of_open_system_file(*machine_, *file.id).has_value();
+  return is_system_file ? !inherited_.contains(descriptor) : inputs_.has_opened(*file.id);
 }
 
 // The path is argument `index`. If that is 1, argument 0 is a directory.
@@ -200,6 +217,16 @@ bool Prologue::includes_ipv6_probe(const Tracee& call) {
                         bytes_of(call.get<sockaddr_in6>(call.arg(1))) == wanted;
   bound_probes_ += is_probe ? 1 : 0;
   return is_probe;
+}
+
+// Without HOME, Python looks up its user. The C library first tries the socket of nscd, which a
+// host never has.
+bool Prologue::includes_nscd_probe(const Tracee& call) {
+  if (call.number() == SYS_socket) return call.int_arg(0) == AF_UNIX;
+  return open_file_of(*machine_, *thread_, call.int_arg(0)).socket == 0 &&
+         std::cmp_equal(call.int_arg(2), sizeof(sockaddr_un)) &&
+         call.get<sa_family_t>(call.arg(1)) == AF_UNIX &&
+         call.read_path(call.arg(1) + offsetof(sockaddr_un, sun_path)) == "/var/run/nscd/socket";
 }
 
 bool Prologue::includes_call() {
@@ -250,6 +277,9 @@ bool Prologue::includes_call() {
     case SYS_epoll_create1:  // Python's `selectors` tries it. A copy gets an empty instance too.
       return true;
     case SYS_socket:
+      return includes_nscd_probe(call) || includes_ipv6_probe(call);
+    case SYS_connect:
+      return includes_nscd_probe(call);
     case SYS_bind:
       return includes_ipv6_probe(call);
     case SYS_prlimit64:
@@ -298,7 +328,10 @@ bool Prologue::store() {
                              probes_, bound_probes_});
   thread_->tracee.enter_call();
   if (store_process(machine, *thread_, *regions, origin_, record)) {
-    machine.neighbourhood.warm_starts->add(key_, record);
+    const StartFile& file = *machine.neighbourhood.warm_starts;
+    file.add(key_, record);
+    file.note(key_);
+    file.note(timeless_key_);
   }
   return true;
 }

@@ -18,6 +18,14 @@ bool is_same_in_copy(const std::string& path) {
          path == "/dev/null";
 }
 
+// The C library reads it for each lookup of a user. The sandbox supplies the same text on every
+// host that has no file of its own.
+constexpr const char* name_service_file = "/etc/nsswitch.conf";
+
+bool is_supplied_constant(const Machine& machine, const std::string& path) {
+  return path == name_service_file && (machine.view == nullptr || !machine.view->has_own_file(path));
+}
+
 void put_listing(const std::string& directory, RecordWriter& version) {
   DIR* const listing = ::opendir(directory.c_str());
   if (listing == nullptr) return;
@@ -36,6 +44,7 @@ void put_listing(const std::string& directory, RecordWriter& version) {
 std::optional<PrologueInputs::Input> PrologueInputs::look_up(const Machine& machine,
                                                              const Thread& thread,
                                                              const Lookup& lookup) {
+  if (is_supplied_constant(machine, lookup.path)) return Input{.version = "supplied"};
   const GuestPath guest_path{.text = lookup.path, .follows_link = lookup.follows_link};
   const std::optional<struct stat> file = status_of(machine, thread, guest_path);
   if (!file) return Input{.version = std::to_string(errno)};
@@ -68,7 +77,7 @@ bool PrologueInputs::add(Machine& machine, const Thread& thread, const GuestPath
                 flags};
   if (is_same_in_copy(lookup.path) || versions_.contains(lookup)) return true;
   if (!lookup.path.starts_with('/') || is_of_kernel(lookup.path) ||
-      system_file(machine, thread, lookup.path)) {
+      (lookup.path != name_service_file && system_file(machine, thread, lookup.path))) {
     return false;
   }
   std::optional<Input> input = look_up(machine, thread, lookup);
@@ -101,7 +110,9 @@ bool PrologueInputs::reuse(Machine& machine, const Thread& thread, RecordReader&
   }
   auto& log = machine.neighbourhood.outside_log;
   for (const auto& [path, follows_link, use, flags] : lookups) {
-    if (use == Use::open) note_opening(machine, path, flags);
+    if (use == Use::open && !is_supplied_constant(machine, path)) {
+      note_opening(machine, path, flags);
+    }
     if (log && use != Use::load) log->on_lookup(machine, path, use == Use::open ? flags : O_PATH);
   }
   return true;

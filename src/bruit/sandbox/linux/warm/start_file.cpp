@@ -11,6 +11,13 @@
 namespace bruit::sandbox {
 namespace {
 
+// The size of the table of noted keys, which is a multiple of any size of a page.
+constexpr off_t first_record = off_t{256} << 10U;
+
+off_t place_of_note(std::size_t hash) {
+  return static_cast<off_t>(hash % (first_record / sizeof hash) * sizeof hash);
+}
+
 // The key and the record follow it.
 struct RecordHeader {
   std::size_t hash = 0;  // of the key
@@ -57,7 +64,7 @@ std::optional<RecordReader> StartFile::find(std::string_view key) const {
   off_t found = 0;
   std::size_t size = 0;
   RecordHeader header;
-  for (off_t offset = 0; (header = header_at(file, offset)).size != 0;
+  for (off_t offset = first_record; (header = header_at(file, offset)).size != 0;
        offset = next_record(offset, header)) {
     if (header.hash != hash) continue;
     found = offset;
@@ -79,13 +86,28 @@ void StartFile::add(std::string_view key, const RecordWriter& record) const {
   const RecordHeader header{std::hash<std::string_view>()(key),
                             head.bytes().size() + record.bytes().size()};
   const Descriptor file = open_locked(LOCK_EX);
-  off_t end = 0;
+  off_t end = first_record;
   for (RecordHeader each; (each = header_at(file, end)).size != 0;) end = next_record(end, each);
-  if (static_cast<std::uint64_t>(end) + header.size > size_max) end = 0;
+  if (static_cast<std::uint64_t>(end) + header.size > size_max) end = first_record;
   if (::ftruncate(file.get(), end) == 0 && write_all_at(file, head.bytes(), end) &&
       write_all_at(file, record.bytes(), end + std::ssize(head.bytes()))) {
     write_all_at(file, {reinterpret_cast<const char*>(&header), sizeof header}, end);
   }
+}
+
+// Notes need no lock, because a wrong answer only changes when a record is stored.
+void StartFile::note(std::string_view key) const {
+  const Descriptor file(::open(path_.c_str(), O_WRONLY | O_CLOEXEC));
+  const std::size_t hash = std::hash<std::string_view>()(key);
+  write_all_at(file, {reinterpret_cast<const char*>(&hash), sizeof hash}, place_of_note(hash));
+}
+
+bool StartFile::has_noted(std::string_view key) const {
+  const Descriptor file(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
+  const std::size_t hash = std::hash<std::string_view>()(key);
+  std::size_t noted = 0;
+  return ::pread(file.get(), &noted, sizeof noted, place_of_note(hash)) == sizeof noted &&
+         noted == hash;
 }
 
 }  // namespace bruit::sandbox

@@ -1,7 +1,8 @@
 // StartFile: the warm starts that the tests of a search share, as records in one file.
 //
 // The tests are separate processes of one build, and any of them may be killed at any time. A
-// record counts once its header is written. The file begins anew when it is full.
+// record counts once its header is written. The records begin anew when the file is full. Before
+// them, the file has a table with the hashes of the keys that tests have noted.
 #pragma once
 
 #include <cstddef>
@@ -74,6 +75,10 @@ class StartFile {
   std::optional<RecordReader> find(std::string_view key) const;
   // Errors are ignored, because the program can always start as usual.
   void add(std::string_view key, const RecordWriter& record) const;
+
+  // A later key may displace an earlier one.
+  void note(std::string_view key) const;
+  bool has_noted(std::string_view key) const;
 
  private:
   Descriptor open_locked(int operation) const;
