@@ -30,7 +30,7 @@ KeyFields fields_of(const core::keys::Row& row) {
 }
 
 KeyFields fields_of(const core::keys::PackedRow& row) {
-  return {row.id,      row.stamp,    row.space(),    row.key(),
+  return {row.id(),    row.stamp,    row.space(),    row.key(),
           row.value(), row.target(), row.deadline(), row.wall_deadline()};
 }
 
@@ -142,13 +142,13 @@ void put_keys(Rows& rows, KeyLog::Writer& log, const core::keys::Transaction& tr
   out.signed_number(transaction.synced_wall.count());
   rows.put(Table::parts, part::keys, out.bytes());
   if (!transaction.counts.empty() && !rows.has_key_tables()) rows.create_key_tables();
-  const auto add = [&](const auto& row) {
+  const auto add = [&](std::uint64_t serial, const KeyFields& row) {
     out.clear();
-    write_key(out, fields_of(*row), transaction.epoch);
-    log.add(row->serial, out.bytes());
+    write_key(out, row, transaction.epoch);
+    log.add(serial, out.bytes());
   };
-  std::ranges::for_each(transaction.added, add);
-  std::ranges::for_each(rows_in(transaction.packed), add);
+  for (const auto& row : transaction.added) add(row->serial, fields_of(*row));
+  for (const auto& row : rows_in(transaction.packed)) add(row->serial(), fields_of(*row));
   for (const std::uint64_t serial : transaction.dropped) log.drop(serial);
   put_key_counts(rows, transaction);
 }

@@ -359,7 +359,7 @@ TEST(KeyExpiryLimit, AStepOfTheClockLooksOnlyAtTheKeysWhoseDeadlinesItPasses) {
   const auto step_to = [&](Duration ahead) {
     const auto find = [&](const PackedRow& row) {
       ++lookups;
-      return KeyRows(&slots[row.serial], 1);
+      return KeyRows(&slots[row.serial()], 1);
     };
     EXPECT_TRUE(lives.set_wall(wall + ahead, now, find, [](const PackedRef&) {}));
     return std::pair(std::exchange(lookups, 0), static_cast<int>(lives.keys(0)));

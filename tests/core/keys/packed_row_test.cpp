@@ -27,7 +27,7 @@ void expect_like_a_row(const Record& record) {
   const PackedRef packed = pack(record, 9, now);
   EXPECT_EQ(fields_of(record_of(*packed, now)), fields_of(record));
   EXPECT_EQ(std::tuple(packed->tag(), packed->hash(), packed->deadline(), packed->bytes(),
-                       packed->serial),
+                       packed->serial()),
             std::tuple(plain->tag, plain->hash, plain->deadline, plain->bytes(), plain->serial));
 }
 
@@ -41,6 +41,19 @@ TEST(PackedRow, HasTheFieldsAndTheTagOfARow) {
       }
       record.target = {4, 5};
       expect_like_a_row(record);
+    }
+  }
+}
+
+TEST(PackedRow, KeepsNumbersThatExceedItsBitFields) {
+  constexpr std::uint64_t limit = std::uint64_t{1} << 40;
+  for (const std::uint64_t number : {limit - 1, limit, ~std::uint64_t{0}}) {
+    for (const std::uint64_t serial : {limit - 1, limit, ~std::uint64_t{0}}) {
+      for (const std::size_t value_size : {0, 16'383, 16'384}) {
+        const Record record{{1, number}, 2, "key", std::string(value_size, 'v'), 3, 5s, 77s};
+        expect_like_a_row(record);
+        EXPECT_EQ(pack(record, serial, now)->serial(), serial);
+      }
     }
   }
 }

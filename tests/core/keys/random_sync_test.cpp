@@ -104,12 +104,12 @@ class World {
     const Name name = Name::of(0, key);
     Operation operation{name.hash, below(4) == 0, {}};
     for (const Table::Slot& slot : replica.state().table().rows_of(name)) {
-      operation.replaces.push_back(slot.row->id);
+      operation.replaces.push_back(slot.row->id());
     }
     replica.stage({{0, key, operation.is_delete ? std::nullopt : std::optional("v")}},
                   now_.time_since_epoch(), now_);
     if (replica.writer().staged() == 0) return;
-    operations_[replica.writer().latest().at(name)->id] = operation;
+    operations_[replica.writer().changes().latest(name)->id()] = operation;
     store(node, below(10) != 0);
   }
 
@@ -166,7 +166,7 @@ class World {
     }
     std::erase_if(expected, [&](const WriteId& id) { return replaced.contains(id); });
     replica.state().table().for_each_from(
-        0, [&](const Table::Slot& slot) { return held.insert(slot.row->id).second; });
+        0, [&](const Table::Slot& slot) { return held.insert(slot.row->id()).second; });
     EXPECT_TRUE(held == expected);
   }
 

@@ -323,7 +323,7 @@ TEST(KeyReplica, AWriteWhoseNumberAPeerCountsDuringItsTransactionLeavesTheJourna
   run_lap(reverted, future);
   reverted.replica.confirm_write(reverted.now);
   EXPECT_THAT(reverted.replica.begin_write(reverted.now).dropped,
-              testing::ElementsAre(rows_in(first.packed).back()->serial));
+              testing::ElementsAre(rows_in(first.packed).back()->serial()));
 }
 
 TEST(KeyReplica, AWriterRenewsItsOriginWhenAnySpanCountsMoreOfIt) {

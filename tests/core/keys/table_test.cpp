@@ -102,9 +102,9 @@ TEST(KeyTable, ASpanIncludesBothOfItsEnds) {
   std::map<std::uint64_t, std::uint64_t> visited;
   std::uint64_t digest = 0;
   table.for_each_hash({first->first, last->first}, [&](std::span<const Table::Slot> slots) {
-    EXPECT_FALSE(visited.contains(slots[0].hash));
-    for (const Table::Slot& slot : slots) visited[slot.hash] += slot.row->tag();
-    digest += visited[slots[0].hash];
+    EXPECT_FALSE(visited.contains(slots[0].row->hash()));
+    for (const Table::Slot& slot : slots) visited[slot.row->hash()] += slot.row->tag();
+    digest += visited[slots[0].row->hash()];
     return true;
   });
   EXPECT_EQ(visited, expected);
@@ -153,6 +153,25 @@ TEST(KeyView, AScanVisitsEachLastingKeyOnceWhileTheTableGrows) {
   for (const auto& [key, count] : visits) EXPECT_EQ(count, 1) << key;
 }
 
+TEST(KeyView, AScanSpendsNoEffortOnOtherSpaces) {
+  Table table;
+  std::vector<PackedRef> few;
+  for (std::uint64_t i = 1; i <= 3000; ++i) {
+    const PackedRef each = row(i, std::to_string(i), 1, {}, i % 500 == 0 ? 15 : 0);
+    table.insert(each);
+    if (each->space() == 15) few.push_back(each);
+  }
+  for (; !few.empty(); few.pop_back()) {
+    std::set<const PackedRow*> seen;
+    const auto note = [&](const PackedRow& found) { seen.insert(&found); };
+    EXPECT_EQ(View(table, nullptr, start).scan(15, 0, few.size(), note), 0U);
+    EXPECT_EQ(seen.size(), few.size());
+    EXPECT_TRUE(seen.contains(&*few.back()));
+    table.erase(*few.back());
+    table.check_invariants();
+  }
+}
+
 TEST(KeyView, TheStagedViewShowsWhatTheCommitsWill) {
   State state(false, 8, 1);
   Writer writer(state, 1);
@@ -181,7 +200,33 @@ TEST(KeyView, TheStagedViewShowsWhatTheCommitsWill) {
   EXPECT_EQ(std::int64_t(state.table().bytes()), bytes);
   EXPECT_EQ(writer.bytes(), bytes);
   EXPECT_EQ(writer.staged_bytes(), 0U);
-  EXPECT_THAT(writer.latest(), IsEmpty());
+  EXPECT_EQ(writer.changes().latest(Name::of(0, "31")), nullptr);
+}
+
+TEST(StagedChanges, FindTheLatestWriteAndTheTouchAfterIt) {
+  StagedChanges changes;
+  const auto latest_of = [&](const Name& name) {
+    std::pair<const PackedRow*, const PackedRow*> found;
+    for (std::size_t i = 0; i < changes.size(); ++i) {
+      const PackedRow& each = *changes[i].change.row;
+      if (each.name() != name) continue;
+      found = each.is_touch() ? std::pair(found.first, &each) : decltype(found)(&each, nullptr);
+    }
+    return found;
+  };
+  for (std::uint64_t step = 1; step <= 3000; ++step) {
+    Record record{{1, step}, 0, std::to_string(mix(step) % 60), "", 1};
+    if (mix(step + 5000) % 2 == 0) record.target = {1, 0};
+    const PackedRef each = pack(record, step, start);
+    changes.push({{each}, each->hash()});
+    while (changes.size() > step % 500) changes.pop();
+    if (step % 701 == 0) changes.clear();
+    const std::string key = std::to_string(step % 60);
+    const Name name = Name::of(0, key);
+    ASSERT_EQ(std::pair(changes.latest(name), changes.latest_touch(name)), latest_of(name));
+    changes.for_each_latest(
+        [&](const PackedRow& latest) { EXPECT_EQ(changes.latest(latest.name()), &latest); });
+  }
 }
 
 TEST(KeyCounts, ListWhatHasRisenOnlyIfTheyKnowAllOfIt) {
@@ -230,10 +275,10 @@ TEST(UnstoredKeys, ARetryHoldsOnlyWhatStillMatters) {
   unstored.begin(failed);
   EXPECT_TRUE(unstored.empty());
   EXPECT_EQ(unstored.bytes(), 0U);
-  unstored.drop(passing->serial);
+  unstored.drop(passing->serial());
   unstored.add(later);
   unstored.add(brief);
-  unstored.drop(brief->serial);
+  unstored.drop(brief->serial());
   unstored.raise(8);
   unstored.retry();
   EXPECT_EQ(unstored.bytes(), message_bytes(*kept) + message_bytes(*later) + 8);

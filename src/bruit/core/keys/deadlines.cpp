@@ -16,13 +16,14 @@ constexpr std::uint64_t serial_max = std::numeric_limits<std::uint64_t>::max();
 
 // It reads a row only at equal times, because that is a miss of the cache.
 bool precedes(const Deadlines::Entry& entry, const Deadlines::Entry& other) {
-  return entry.time != other.time ? entry.time < other.time : entry.row->serial < other.row->serial;
+  if (entry.time != other.time) return entry.time < other.time;
+  return entry.row->serial() < other.row->serial();
 }
 
 }  // namespace
 
 void Deadlines::insert(Time time, const PackedRow& row) {
-  const Place place{time, row.serial};
+  const Place place{time, row.serial()};
   const Entry entry{time, &row};
   if (blocks_.empty()) {
     blocks_[place] = {entry};
@@ -46,12 +47,12 @@ void Deadlines::insert(Time time, const PackedRow& row) {
   block.resize(block.size() - upper.size());
   Block& target = is_last || precedes(upper.front(), entry) ? upper : block;
   target.insert(std::ranges::lower_bound(target, entry, precedes), entry);
-  const Place start{upper.front().time, upper.front().row->serial};
+  const Place start{upper.front().time, upper.front().row->serial()};
   blocks_.emplace(start, std::move(upper));
 }
 
 void Deadlines::erase(Time time, const PackedRow& row) {
-  const auto found = block_of({time, row.serial});
+  const auto found = block_of({time, row.serial()});
   Block& block = found->second;
   const auto at = std::ranges::lower_bound(block, Entry{time, &row}, precedes);
   BRUIT_CHECK(at != block.end() && at->row == &row);

@@ -48,7 +48,7 @@ Lives::Life Lives::life_of(const PackedRow& value, KeyRows rows, Duration wall_o
   Life touched{Time::min(), Time::min(), value.bytes()};
   for (const Slot& slot : rows) {
     const PackedRow& touch = *slot.row;
-    if (!touch.is_touch() || touch.target() != value.id) continue;
+    if (!touch.is_touch() || touch.target() != value.id()) continue;
     touched.hides_at = std::max(touched.hides_at, own_end_of(touch, wall_offset));
     touched.expires_at = std::max(touched.expires_at, touch.deadline());
     touched.bytes += touch.bytes();

@@ -23,7 +23,8 @@
 namespace bruit::core::keys {
 
 struct Slot {
-  std::uint64_t hash;
+  // The row's space and some bits of its hash, by which a Table finds it without reading the others.
+  std::uint16_t mark;
   PackedRef row;
 };
 // All rows of one key.
@@ -31,7 +32,7 @@ using KeyRows = std::span<const Slot>;
 
 // M2: of two concurrent values, a read prefers the higher one.
 inline bool ranks_below(const PackedRow& row, const PackedRow& other) {
-  return std::pair(row.stamp, row.id) < std::pair(other.stamp, other.id);
+  return std::pair(row.stamp, row.id()) < std::pair(other.stamp, other.id());
 }
 
 class Lives {

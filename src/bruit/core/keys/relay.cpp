@@ -32,7 +32,7 @@ void Relay::receive(NodeId from, std::span<const Update> updates, Time now) {
 // The next page probably counts all the old updates, and only the latest ones continue from there.
 // So a full buffer makes room for them.
 void Relay::hold(Item item) {
-  const WriteId id = item.change.row->id;
+  const WriteId id = item.change.row->id();
   const std::size_t bytes = item.change.row->bytes();
   if (held_bytes_ + bytes > options_.held_bytes_max) {
     BRUIT_MARK("keys.M3.empties-a-full-buffer");
@@ -85,7 +85,7 @@ void Relay::forget_held() {
 }
 
 void Relay::enqueue(Item item) {
-  const WriteId& id = item.change.row->id;
+  const WriteId id = item.change.row->id();
   std::uint64_t& relayed = relayed_[id.origin];
   if (id.number < relayed) return;
   relayed = id.number + 1;

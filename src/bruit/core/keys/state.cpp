@@ -1,6 +1,7 @@
 #include "bruit/core/keys/state.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "bruit/core/check.h"
 #include "bruit/core/coverage_mark.h"
@@ -13,12 +14,20 @@ constexpr std::size_t drops_per_call = 4000;
 #ifdef __SANITIZE_ADDRESS__
 constexpr std::size_t spare_rows_max = 0;
 #else
-constexpr std::size_t spare_rows_max = 256;
+constexpr std::size_t spare_rows_max = 1024;
 #endif
 constexpr std::size_t spare_row_bytes_max = 512;  // counted as in Options::bytes_max
 
-bool is_orphan(const Table& table, const PackedRow& row) {
-  return row.is_touch() && table.held(row.name(), row.target()) == nullptr;
+void keep_as_spare(PackedRef row, std::vector<PackedRef>& spares) {
+  if (spares.size() + 1 <= spare_rows_max && row->bytes() <= spare_row_bytes_max) {
+    spares.push_back(std::move(row));
+  }
+}
+
+// `rows` are those of its key.
+bool is_orphan(const PackedRow& row, KeyRows rows) {
+  const auto is_target = [&](const Slot& slot) { return slot.row->id() == row.target(); };
+  return row.is_touch() && std::ranges::none_of(rows, is_target);
 }
 
 }  // namespace
@@ -34,11 +43,11 @@ void State::restore(Stored stored, Time now) {
   for (std::size_t i = 0; i < rows.size(); ++i) {
     table_.prefetch(rows, i, [](const PackedRef& row) { return row->hash(); });
     PackedRef& row = rows[i];
-    next_serial_ = std::max(next_serial_, row->serial + 1);
-    if (row->expires()) row = pack(keys::record_of(*row, {}), row->serial, now);
+    next_serial_ = std::max(next_serial_, row->serial() + 1);
+    if (row->expires()) row = pack(keys::record_of(*row, {}), row->serial(), now);
     BRUIT_CHECK(has_counted(*row));
     if (row->is_touch()) touches.push_back(row);
-    table_.insert(std::move(row));
+    table_.insert(std::exchange(row, nullptr));
   }
   // A staged change is stored before it is applied, so its orphans leave one transaction later.
   for (const PackedRef& touch : touches) drop_orphans(*touch);
@@ -65,8 +74,8 @@ PackedRef State::make(const Record& record, Time now) {
 bool State::offer(const PackedChange& change) {
   const PackedRow& row = *change.row;
   const std::uint64_t hash = row.hash();
-  if (counts_.of(row.id.origin).at(hash) != row.id.number) {
-    const bool has_advanced = advance(row.id, Journalled::no);
+  if (counts_.of(row.id().origin).at(hash) != row.id().number) {
+    const bool has_advanced = advance(row.id(), Journalled::no);
     if (has_advanced) BRUIT_MARK("keys.M3.raises-only-other-spans");
     return has_advanced;
   }
@@ -76,61 +85,60 @@ bool State::offer(const PackedChange& change) {
     BRUIT_MARK("keys.M3.waits-for-what-it-replaces");
     return false;
   }
-  apply(change, Journalled::no);
+  apply(change, hash, Journalled::no);
   return true;
 }
 
 // The usual write replaces the only row of its key, which needs only one lookup.
-bool State::try_to_exchange(const PackedChange& change, Journalled journalled) {
+bool State::try_to_exchange(const PackedChange& change, std::uint64_t hash, Journalled journalled) {
   const PackedRow& row = *change.row;
   if (change.replaces.size() != 1 || row.is_delete() || row.is_touch() || has_counted(row))
     return false;
   PackedRef former = change.row;
-  const std::optional<bool> shows = table_.exchange(change.replaces[0], former);
+  const std::optional<bool> shows = table_.exchange(change.replaces[0], former, hash);
   if (!shows) return false;
   if (has_journal_ && journalled == Journalled::no) {
-    unstored_.drop(former->serial);
+    unstored_.drop(former->serial());
     unstored_.add(change.row);
   }
   if (*shows) changed_.push_back({change.row});
-  advance(row.id, journalled);
-  if (spare_rows_.size() + 1 <= spare_rows_max && former->bytes() <= spare_row_bytes_max) {
-    spare_rows_.push_back(std::move(former));
-  }
+  advance(row.id(), journalled);
+  keep_as_spare(std::move(former), spare_rows_);
   return true;
 }
 
-void State::apply(const PackedChange& change, Journalled journalled) {
-  if (try_to_exchange(change, journalled)) return;
+void State::apply(const PackedChange& change, std::uint64_t hash, Journalled journalled) {
+  if (try_to_exchange(change, hash, journalled)) return;
   const PackedRow& row = *change.row;
   for (const WriteId& id : change.replaces) {
-    if (const PackedRef* held = table_.held(row.name(), id)) drop(*held, journalled);
+    if (const PackedRef* held = table_.held(row.name(hash), id)) drop(*held, hash, journalled);
   }
-  if (!row.is_delete()) add(change.row, journalled);
-  advance(row.id, journalled);
-  drop_orphans(row);
+  if (!row.is_delete()) add(change.row, hash, journalled);
+  advance(row.id(), journalled);
+  if (table_.has_touches()) drop_orphans(row.name(hash));
 }
 
-void State::drop(const PackedRef& row, Journalled journalled) {
+void State::drop(const PackedRef& row, std::uint64_t hash, Journalled journalled) {
   PackedRef dropped = row;  // `row` may be the table's own reference
-  if (has_journal_ && journalled == Journalled::no) unstored_.drop(dropped->serial);
-  if (table_.erase(*dropped)) changed_.push_back({std::move(dropped)});
+  if (has_journal_ && journalled == Journalled::no) unstored_.drop(dropped->serial());
+  if (table_.erase(*dropped, hash)) changed_.push_back({dropped});
+  keep_as_spare(std::move(dropped), spare_rows_);
 }
 
-void State::add(const PackedRef& row, Journalled journalled) {
+void State::add(const PackedRef& row, std::uint64_t hash, Journalled journalled) {
   if (has_counted(*row)) {
-    if (has_journal_ && journalled == Journalled::yes) unstored_.drop(row->serial);
+    if (has_journal_ && journalled == Journalled::yes) unstored_.drop(row->serial());
     return;
   }
   if (has_journal_ && journalled == Journalled::no) unstored_.add(row);
-  if (table_.insert(row)) changed_.push_back({row});
+  if (table_.insert(row, hash)) changed_.push_back({row});
 }
 
-void State::drop_orphans(const PackedRow& row) {
-  if (!table_.has_touches()) return;
+void State::drop_orphans(const Name& name) {
   std::vector<PackedRef> orphans;
-  for (const Slot& slot : table_.rows_of(row.name())) {
-    if (is_orphan(table_, *slot.row)) orphans.push_back(slot.row);
+  const KeyRows rows = table_.rows_of(name);
+  for (const Slot& slot : rows) {
+    if (is_orphan(*slot.row, rows)) orphans.push_back(slot.row);
   }
   if (!orphans.empty()) BRUIT_MARK("keys.M10.drops-a-touch-with-its-value");
   for (const PackedRef& orphan : orphans) drop(orphan);
@@ -144,6 +152,14 @@ bool State::advance(const WriteId& id, Journalled journalled) {
   if (!counts_.advance(id)) return false;
   if (has_journal_ && journalled == Journalled::no) unstored_.raise(id.origin);
   return true;
+}
+
+void State::move_changed_to(std::vector<Changed>& changes) {
+  changes.insert(changes.end(), std::move_iterator(changed_.begin()),
+                 std::move_iterator(changed_.end()));
+  // The memory of a usual batch is kept for the next.
+  changed_.clear();
+  if (changed_.capacity() > drops_per_call) changed_.shrink_to_fit();
 }
 
 bool State::set_wall(Duration wall, Time now) { return table_.set_wall(wall, now, note_expiry()); }
@@ -164,7 +180,8 @@ Time State::expire(Time now, Time horizon, std::size_t expired_bytes_max,
     } else {
       BRUIT_MARK("keys.M6.drops-a-value-behind-the-horizon");
     }
-    const PackedRef value = *table_.held(lives.first_expired()->name(), lives.first_expired()->id);
+    const PackedRow& first = *lives.first_expired();
+    const PackedRef value = *table_.held(first.name(), first.id());
     drop(value);
     drop_orphans(*value);
   }
@@ -176,8 +193,8 @@ void State::check_invariants() const {
   counts_.check_invariants();
   unstored_.check_invariants();
   table_.for_each_from(0, [this](const Table::Slot& slot) {
-    BRUIT_CHECK(has_counted(*slot.row) && slot.row->serial < next_serial_);
-    BRUIT_CHECK(!is_orphan(table_, *slot.row));
+    BRUIT_CHECK(has_counted(*slot.row) && slot.row->serial() < next_serial_);
+    BRUIT_CHECK(!is_orphan(*slot.row, table_.rows_of(slot.row->name())));
     return true;
   });
 }

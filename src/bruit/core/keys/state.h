@@ -44,13 +44,16 @@ class State {
   // nowhere, or if it has to wait for a row that it replaces or touches.
   bool offer(const PackedChange& change);
   // Takes a change whose predecessors are counted at its key.
-  void apply(const PackedChange& change, Journalled journalled);
+  // `hash` is that of the key, as in the private functions.
+  void apply(const PackedChange& change, std::uint64_t hash, Journalled journalled);
   // The three steps of M5. A row that add() takes must be counted before any other call.
-  void drop(const PackedRef& row, Journalled journalled = Journalled::no);
-  void add(const PackedRef& row, Journalled journalled = Journalled::no);
+  void drop(const PackedRef& row) { drop(row, row->hash(), Journalled::no); }
+  void add(const PackedRef& row) { add(row, row->hash(), Journalled::no); }
   void raise(std::uint64_t origin, const Steps& steps, Span span);
   // M10: drops the touches of this row's key whose value is gone. It follows those three steps.
-  void drop_orphans(const PackedRow& row);
+  void drop_orphans(const PackedRow& row) {
+    if (table_.has_touches()) drop_orphans(row.name());
+  }
 
   // M6. Returns whether the wall clock has stepped.
   bool set_wall(Duration wall, Time now);
@@ -65,20 +68,23 @@ class State {
   const Table& table() const { return table_; }
   const Counts& counts() const { return counts_; }
   bool has_counted(const PackedRow& row) const {
-    const Steps& steps = counts_.of(row.id.origin);
-    return row.id.number < steps.at(steps.is_level() ? 0 : row.hash());
+    const Steps& steps = counts_.of(row.id().origin);
+    return row.id().number < steps.at(steps.is_level() ? 0 : row.hash());
   }
   std::uint64_t digest() const { return counts_.digest() + table_.digest(); }
   void restart_revisions(std::uint64_t random) { counts_.restart_revisions(random); }
   Unstored& unstored() { return unstored_; }
   const Unstored& unstored() const { return unstored_; }
-  // Returns the changes since the last call.
-  std::vector<Changed> take_changed() { return std::exchange(changed_, {}); }
+  // Appends the changes since the last call.
+  void move_changed_to(std::vector<Changed>& changes);
   // Recomputes every digest and sum, and aborts if one differs. Linear in the rows and origins.
   void check_invariants() const;
 
  private:
-  bool try_to_exchange(const PackedChange& change, Journalled journalled);
+  void drop(const PackedRef& row, std::uint64_t hash, Journalled journalled);
+  void add(const PackedRef& row, std::uint64_t hash, Journalled journalled);
+  void drop_orphans(const Name& name);
+  bool try_to_exchange(const PackedChange& change, std::uint64_t hash, Journalled journalled);
   bool advance(const WriteId& id, Journalled journalled);
   Lives::OnChange note_expiry() {
     return [this](const PackedRef& row) { changed_.push_back({row, true}); };

@@ -27,7 +27,8 @@ class PeerRows {
   const CountMap& differing_counts() const { return differing_; }
   bool is_listed(std::size_t range) const { return is_listed_[range]; }
   bool counts(const PackedRow& row) const {
-    return includes(differing_.contains(row.id.origin) ? differing_ : asked_, row.id, row.hash());
+    const WriteId id = row.id();
+    return includes(differing_.contains(id.origin) ? differing_ : asked_, id, row.hash());
   }
 
   // Whether the peer counts a row of the requester, but does not hold it.
@@ -36,7 +37,7 @@ class PeerRows {
   // Any other row has arrived since, and is among the records if the peer holds it.
   bool has_dropped(const PackedRow& row, std::size_t range) const {
     if (!counts(row) || std::ranges::binary_search(tags_, row.tag())) return false;
-    if (includes(asked_, row.id, row.hash())) return is_listed(range);
+    if (includes(asked_, row.id(), row.hash())) return is_listed(range);
     BRUIT_MARK("keys.M5.drops-a-row-that-arrived-after-the-fetch");
     return true;
   }

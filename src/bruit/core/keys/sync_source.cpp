@@ -50,9 +50,10 @@ class PageWriter {
     return covers(theirs_, ours) && !covers(ours, theirs_);
   }
   bool is_full() const { return page_.last < fetch_.last || page_.is_partial; }
-  bool is_counted(const Slot& slot) const { return includes(theirs_, slot.row->id, slot.hash); }
-  bool needs_record(const Slot& slot) const {
-    return !is_counted(slot) && (parts_.empty() || !parts_.contains(slot.row->tag(slot.hash)));
+  // `hash` is that of the row.
+  bool needs_record(const PackedRow& row, std::uint64_t hash) const {
+    return !includes(theirs_, row.id(), hash) &&
+           (parts_.empty() || !parts_.contains(row.tag(hash)));
   }
 
   // Ends the page before `hash` if the page has anything, and `more` would exceed its budget. So
@@ -70,13 +71,13 @@ class PageWriter {
     if (ends_before(span.first, bytes_, 0)) return;
     Listing listing{range};
     state_.table().for_each_hash(span, [&](std::span<const Table::Slot> slots) {
+      const std::uint64_t hash = slots[0].row->hash();
       std::size_t needed = 0;
       for (const Table::Slot& slot : slots) {
-        if (needs_record(slot)) needed += message_bytes(*slot.row);
+        if (needs_record(*slot.row, hash)) needed += message_bytes(*slot.row);
       }
-      if (ends_before(slots[0].hash, bytes_ + listing.tags.size() * tag_bytes, needed))
-        return false;
-      for (const Table::Slot& slot : slots) add_row(slot, listing);
+      if (ends_before(hash, bytes_ + listing.tags.size() * tag_bytes, needed)) return false;
+      for (const Table::Slot& slot : slots) add_row(*slot.row, hash, listing);
       return !page_.is_partial;
     });
     const auto digest = std::accumulate(listing.tags.begin(), listing.tags.end(), std::uint64_t{0});
@@ -87,12 +88,11 @@ class PageWriter {
     page_.listings.push_back(std::move(listing));
   }
 
-  void add_row(const Slot& slot, Listing& listing) {
-    const PackedRow& row = *slot.row;
-    if (is_counted(slot)) {
-      listing.tags.push_back(row.tag(slot.hash));
-    } else if (!needs_record(slot)) {
-      page_.parts.push_back(row.tag(slot.hash));
+  void add_row(const PackedRow& row, std::uint64_t hash, Listing& listing) {
+    if (includes(theirs_, row.id(), hash)) {
+      listing.tags.push_back(row.tag(hash));
+    } else if (!needs_record(row, hash)) {
+      page_.parts.push_back(row.tag(hash));
     } else if (bytes_ > 0 && bytes_ + message_bytes(row) > options_.page_bytes_max) {
       page_.is_partial = true;
     } else {

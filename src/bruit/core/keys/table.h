@@ -2,13 +2,15 @@
 //
 // It is a hash table whose buckets are the leading bits of the hash, so that a lookup takes
 // constant time and a scan needs no state. A bucket is sorted, which keeps colliding keys cheap to
-// find.
+// find. A binary tree over the buckets tells which spaces they have, so that a scan of one space
+// takes no time for the others.
 #pragma once
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <utility>
@@ -42,12 +44,15 @@ class Table {
 
   // `row` is not a delete, and the table does not hold it yet. These two return whether the key has
   // a value that shows, before or afterwards.
-  bool insert(PackedRef row);
+  bool insert(const PackedRef& row) { return insert(row, row->hash()); }
   // The table holds `row`.
-  bool erase(const PackedRow& row);
+  bool erase(const PackedRow& row) { return erase(row, row.hash()); }
+  // The same, for a caller that has the row's hash at hand.
+  bool insert(PackedRef row, std::uint64_t hash);
+  bool erase(const PackedRow& row, std::uint64_t hash);
   // If the value `id` is the only row of its key, this swaps it with `row`, and returns what
   // insert() would. Otherwise it changes nothing.
-  std::optional<bool> exchange(const WriteId& id, PackedRef& row);
+  std::optional<bool> exchange(const WriteId& id, PackedRef& row, std::uint64_t hash);
   // See Lives.
   void advance(Time now, const Lives::OnChange& on_change);
   bool set_wall(Duration wall, Time now, const Lives::OnChange& on_change);
@@ -80,16 +85,20 @@ class Table {
   // Calls visit(slots) with all rows of each hash in the span, ascending, until it returns false.
   template <typename Visit>
   void for_each_hash(Span span, Visit&& visit) const {
-    for_each_bucket(span, [&](const Bucket& bucket, Span /*hashes*/) {
-      const std::vector<Slot>& slots = bucket.slots;
-      prefetch_rows(bucket, span);
-      auto at = std::ranges::lower_bound(slots, span.first, {}, &Slot::hash);
-      for (auto end = at; at != slots.end() && at->hash <= span.last; at = end) {
-        while (end != slots.end() && end->hash == at->hash) ++end;
-        if (!visit(std::span<const Slot>(at, end))) return false;
+    for_each_bucket(span, [&](Place place) {
+      std::span<const Slot> slots = slots_within(place, span);
+      prefetch_rows(slots);
+      while (!slots.empty()) {
+        if (!visit(take_hash(slots))) return false;
       }
       return true;
     });
+  }
+  // Calls visit(rows) for each key of the space from this hash on, ascending, until it returns
+  // false. It takes logarithmic time for each key.
+  using VisitKey = std::function<bool(KeyRows)>;
+  void for_each_key(std::uint32_t space, std::uint64_t hash, const VisitKey& visit) const {
+    visit_keys({}, space, hash, visit);
   }
 
   // The sum of the tags, of all rows and of those in a span.
@@ -109,24 +118,46 @@ class Table {
     std::uint64_t digest = 0;  // the sum of their tags
   };
 
-  bool is_split(std::uint64_t hash) const { return 2 * range_of(hash, bits_) < halves_.size(); }
-  const Bucket& bucket_of(std::uint64_t hash) const {
-    return is_split(hash) ? halves_[range_of(hash, bits_ + 1)] : buckets_[range_of(hash, bits_)];
+  // One of 2^bits ranges of hashes. It is a bucket, or a node of the tree above them.
+  struct Place {
+    std::uint64_t range = 0;
+    unsigned bits = 0;
+
+    Span hashes() const { return hashes_of(range, bits); }
+    Place half(unsigned which) const { return {2 * range + which, bits + 1}; }
+    std::size_t node() const { return static_cast<std::size_t>((std::uint64_t{1} << bits) + range); }
+  };
+  using SpaceSet = std::uint16_t;  // bit n stands for space n
+
+  bool is_bucket(Place place) const {
+    return place.bits > bits_ || (place.bits == bits_ && 2 * place.range >= halves_.size());
   }
-  Bucket& bucket_of(std::uint64_t hash) {
-    return const_cast<Bucket&>(std::as_const(*this).bucket_of(hash));
+  Place place_of(std::uint64_t hash) const {
+    const Place whole{range_of(hash, bits_), bits_};
+    return is_bucket(whole) ? whole : Place{range_of(hash, bits_ + 1), bits_ + 1};
   }
-  // Calls visit(bucket, its hashes) for those that overlap the span, until it returns false.
+  const Bucket& bucket_at(Place place) const {
+    return (place.bits == bits_ ? buckets_ : halves_)[static_cast<std::size_t>(place.range)];
+  }
+  Bucket& bucket_at(Place place) {
+    return const_cast<Bucket&>(std::as_const(*this).bucket_at(place));
+  }
+  // Calls visit(place) for the buckets that overlap the span, until it returns false.
   template <typename Visit>
   void for_each_bucket(Span span, Visit&& visit) const {
     for (std::uint64_t hash = span.first;;) {
-      const unsigned bits = is_split(hash) ? bits_ + 1 : bits_;
-      const Span hashes = hashes_of(range_of(hash, bits), bits);
-      if (!visit(bucket_of(hash), hashes) || hashes.last >= span.last) return;
-      hash = hashes.last + 1;
+      const Place place = place_of(hash);
+      if (!visit(place) || place.hashes().last >= span.last) return;
+      hash = place.hashes().last + 1;
     }
   }
-  static void prefetch_rows(const Bucket& bucket, Span span);
+  std::span<const Slot> slots_within(Place place, Span span) const;
+  // Removes the slots with the first hash from `slots`, and returns them.
+  static std::span<const Slot> take_hash(std::span<const Slot>& slots);
+  static void prefetch_rows(std::span<const Slot> slots);
+  bool visit_keys(Place place, std::uint32_t space, std::uint64_t hash, const VisitKey& visit) const;
+  static SpaceSet spaces_of(const Bucket& bucket);
+  void update_spaces(Place place);
   void split_next_bucket();
   Lives::FindRows row_finder() const {
     return [this](const PackedRow& row) { return rows_of(row.name()); };
@@ -137,6 +168,8 @@ class Table {
   // While the table doubles, each insert splits one bucket, so that none takes long. These halves
   // replace the first buckets.
   std::vector<Bucket> halves_;
+  // By Place::node(), down to the buckets: exactly the spaces that have a row in that range.
+  std::vector<SpaceSet> spaces_ = std::vector<SpaceSet>(2);
   Lives lives_;
   std::size_t rows_ = 0, touches_ = 0;
   std::uint64_t digest_ = 0;

@@ -7,7 +7,7 @@
 namespace bruit::core::keys {
 
 void Unstored::add(const PackedRef& row) {
-  waiting_.added.emplace_hint(waiting_.added.end(), row->serial, row);
+  waiting_.added.emplace_hint(waiting_.added.end(), row->serial(), row);
   waiting_.added_bytes += message_bytes(*row);
 }
 

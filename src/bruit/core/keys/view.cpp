@@ -18,7 +18,8 @@ const PackedRow* View::find(const Name& name) const {
 
 std::optional<Duration> View::ttl(const PackedRow& value) const {
   const Lives& lives = table_.lives();
-  const Time end = staged_ != nullptr     ? staged_->hides_at(value)
+  const bool has_staged = staged_ != nullptr && staged_->changes().has_touches();
+  const Time end = has_staged             ? staged_->hides_at(value, value.name())
                    : table_.has_touches() ? lives.hides_at(value, table_.rows_of(value.name()))
                                           : lives.hides_at(value);
   return end != Time::max() ? std::optional(end - now_) : std::nullopt;
@@ -27,11 +28,11 @@ std::optional<Duration> View::ttl(const PackedRow& value) const {
 std::size_t View::size(std::uint32_t space) const {
   std::size_t size = table_.keys(space);
   if (staged_ == nullptr) return size;
-  for (const auto& [name, row] : staged_->latest()) {
-    if (name.space != space) continue;
-    if (!row->is_delete()) ++size;
-    if (table_.lives().counts(table_.rows_of(name))) --size;
-  }
+  staged_->changes().for_each_latest([&](const PackedRow& row) {
+    if (row.space() != space) return;
+    if (!row.is_delete()) ++size;
+    if (table_.lives().counts(table_.rows_of(row.name()))) --size;
+  });
   return size;
 }
 
@@ -39,25 +40,32 @@ std::uint64_t View::scan(std::uint32_t space, std::uint64_t cursor, std::size_t 
                          const std::function<void(const PackedRow&)>& visit, Hidden hidden) const {
   if (cursor >> cursor_bits != 0) return 0;
   const std::uint64_t first = first_hash_of(cursor, cursor_bits);
-  std::uint64_t next = 0, latest = cursor;
+  const bool has_staged = staged_ != nullptr && staged_->staged() > 0;
+  std::uint64_t next = 0;
   std::size_t seen = 0;
-  table_.for_each_from(first, [&](const Table::Slot& slot) {
-    if (seen++ >= std::max<std::size_t>(effort, 1) && cursor_of(slot.hash) != latest) {
-      next = cursor_of(slot.hash);
+  const PackedRow* latest = nullptr;
+  table_.for_each_key(space, first, [&](KeyRows rows) {
+    const PackedRow& any = *rows.front().row;
+    if (latest != nullptr && seen >= effort && cursor_of(any.hash()) != cursor_of(latest->hash())) {
+      next = cursor_of(any.hash());
       return false;
     }
-    latest = cursor_of(slot.hash);
-    const PackedRow& row = *slot.row;
-    if (row.space() != space || row.is_touch()) return true;
-    if (hidden == Hidden::are_visited || find(row.name()) == &row) visit(row);
+    seen += rows.size();
+    latest = &any;
+    const PackedRow* shown = has_staged ? find(any.name()) : table_.lives().shown(rows, now_);
+    for (const Slot& slot : rows) {
+      const PackedRow& row = *slot.row;
+      if (hidden == Hidden::are_visited ? !row.is_touch() : &row == shown) visit(row);
+    }
     return true;
   });
   if (staged_ == nullptr) return next;
-  for (const auto& [name, row] : staged_->latest()) {
-    if (name.hash < first || (next != 0 && cursor_of(name.hash) >= next)) continue;
-    if (name.space != space || row->is_delete()) continue;
-    if (hidden == Hidden::are_visited || find(name) != nullptr) visit(*row);
-  }
+  staged_->changes().for_each_latest([&](const PackedRow& row) {
+    if (row.space() != space || row.is_delete()) return;
+    const Name name = row.name();
+    if (name.hash < first || (next != 0 && cursor_of(name.hash) >= next)) return;
+    if (hidden == Hidden::are_visited || find(name) != nullptr) visit(row);
+  });
   return next;
 }
 

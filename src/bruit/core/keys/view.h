@@ -29,7 +29,7 @@ class View {
   std::optional<Duration> ttl(const PackedRow& value) const;
   // The number of keys. It may include some that expired a moment ago.
   std::size_t size(std::uint32_t space) const;
-  // Looks at about `effort` rows of all spaces, and visits the keys of `space` among them. A scan
+  // Looks at about `effort` rows of the space, and visits their keys. A scan
   // starts with the cursor 0 and continues with the returned one, which is below 2^53, until that
   // is 0. It visits each key once that is present all the while, and no key twice.
   std::uint64_t scan(std::uint32_t space, std::uint64_t cursor, std::size_t effort,

@@ -45,10 +45,11 @@ void Writer::observe_clock(Duration wall, Time now) {
 
 // Only a copy of this process, or an undone future of it, can have used these numbers.
 void Writer::observe_counts(Time now) {
-  const auto is_own = [this](const Staged& each) { return each.change.row->id.origin == origin_; };
   const std::uint64_t count = state_.counts().of(origin_).max();
-  const auto oldest = std::ranges::find_if(staged_, is_own);
-  if (count == (oldest != staged_.end() ? oldest->change.row->id.number : next_number_)) return;
+  std::size_t oldest = 0;
+  while (oldest < staged_.size() && staged_[oldest].change.row->id().origin != origin_) ++oldest;
+  const bool has_own = oldest < staged_.size();
+  if (count == (has_own ? staged_[oldest].change.row->id().number : next_number_)) return;
   renew(mix(count) + now.time_since_epoch().count());
 }
 
@@ -79,32 +80,32 @@ bool Writer::fits(std::span<const Write> writes, std::int64_t room, BytesOf byte
   const Table& table = state_.table();
   growth = 0;
   for (const auto& [name, size] : sizes) {
-    const auto latest = latest_.find(name);
-    growth += size - (latest != latest_.end()
-                          ? bytes_after(*latest->second)
+    const PackedRow* latest = staged_.latest(name);
+    growth += size - (latest != nullptr
+                          ? bytes_after(*latest)
                           : signed_bytes((table.lives().*bytes_of)(table.rows_of(name))));
   }
   return growth <= std::max<std::int64_t>(room, 0);
 }
 
-void Writer::stage(Write&& write, Duration wall, Time now) {
+void Writer::stage(Write&& write, std::uint64_t hash, Duration wall, Time now) {
   BRUIT_CHECK(write.space < spaces && write.key.size() <= key_size_max);
   BRUIT_CHECK(write.ttl >= Duration::zero() && write.ttl <= ttl_max);
   BRUIT_CHECK(!write.is_touch || !write.value);
+  const Name name{hash, write.space, write.key};
   if (write.is_touch) {
-    stage_touch(std::move(write), wall, now);
+    stage_touch(std::move(write), name, wall, now);
   } else {
-    stage_value(std::move(write), wall, now);
+    stage_value(std::move(write), name, wall, now);
   }
 }
 
-void Writer::stage_value(Write&& write, Duration wall, Time now) {
-  const Name name = Name::of(write.space, write.key);
+// `name` points into `write`, here and in stage_touch().
+void Writer::stage_value(Write&& write, const Name& name, Duration wall, Time now) {
   const KeyRows held = state_.table().rows_of(name);
-  const auto latest = latest_.find(name);
-  const PackedRow* previous = latest != latest_.end() ? &*latest->second : nullptr;
+  const PackedRow* previous = staged_.latest(name);
 
-  Staged staged{.change = {}, .growth = bytes_after(write)};
+  Staged staged{.change = {}, .hash = name.hash, .growth = bytes_after(write)};
   staged.growth -= previous != nullptr
                        ? bytes_after(*previous)
                        : static_cast<std::int64_t>(state_.table().lives().bytes_of(held));
@@ -116,33 +117,29 @@ void Writer::stage_value(Write&& write, Duration wall, Time now) {
   for (const Slot& slot : held) outrank(*slot.row);
   if (previous != nullptr && !previous->is_delete()) outrank(*previous);
   if (!write.value && staged.change.replaces.empty()) return;
-  if (previous != nullptr) latest_.erase(latest);
-  if (!touches_.empty()) touches_.erase(name);  // it goes with its value
 
   if (!write.value) stamp = 0;
   staged.change.row = state_.make(number(std::move(write), stamp, wall, now), now);
-  latest_.emplace(Name{name.hash, name.space, staged.change.row->key()}, staged.change.row);
   push(std::move(staged));
 }
 
 // A touch replaces the earlier touches of the value that shows. It also replaces the values that
 // rank below that, which would otherwise show when it expires.
-void Writer::stage_touch(Write&& write, Duration wall, Time now) {
-  const Name name = Name::of(write.space, write.key);
+void Writer::stage_touch(Write&& write, const Name& name, Duration wall, Time now) {
   const PackedRow* value = find(name, now);
   if (value == nullptr) return;
-  Staged staged{.change = {}, .growth = 0};
+  Staged staged{.change = {}, .hash = name.hash};
   for (const Slot& slot : state_.table().rows_of(name)) {
     const PackedRow& row = *slot.row;
-    if (row.is_touch() ? row.target() == value->id : ranks_below(row, *value)) replace(row, staged);
+    if (row.is_touch() ? row.target() == value->id() : ranks_below(row, *value)) {
+      replace(row, staged);
+    }
   }
-  if (const PackedRow* previous = staged_touch_of(*value)) replace(*previous, staged);
-  touches_.erase(name);
+  if (const PackedRow* previous = staged_touch_of(*value, name)) replace(*previous, staged);
 
   Record record = number(std::move(write), stamp_of(wall), wall, now);
-  record.target = value->id;
+  record.target = value->id();
   staged.change.row = state_.make(record, now);
-  touches_.emplace(staged.change.row->name(), staged.change.row);
   push(std::move(staged));
 }
 
@@ -159,25 +156,25 @@ Record Writer::number(Write&& write, std::uint64_t stamp, Duration wall, Time no
 }
 
 void Writer::replace(const PackedRow& row, Staged& staged) {
-  staged.change.replaces.push_back(row.id);
-  replaced_serials_.push_back(row.serial);
+  staged.change.replaces.push_back(row.id());
+  replaced_serials_.push_back(row.serial());
 }
 
 void Writer::push(Staged&& staged) {
   growth_ += staged.growth;
   staged_bytes_ += staged.change.row->bytes();
-  staged_.push_back(std::move(staged));
+  staged_.push(std::move(staged));
 }
 
 void Writer::describe(Transaction& transaction, CountMap& counts) const {
   std::map<std::uint64_t, std::uint64_t> ends;  // by origin
-  for (const Staged& staged : staged_) {
-    const PackedRef& row = staged.change.row;
+  for (std::size_t i = 0; i < staged_.size(); ++i) {
+    const PackedRef& row = staged_[i].change.row;
     // After a revert, a sync can count a staged write, and also the write that has replaced it. The
     // journal would then hold both that count and the row, which a crash would bring back.
     if (!row->is_delete() && !state_.has_counted(*row))
       make_rows_in(transaction.packed).push_back(row);
-    ends[row->id.origin] = row->id.number + 1;
+    ends[row->id().origin] = row->id().number + 1;
   }
   transaction.dropped.insert(transaction.dropped.end(), replaced_serials_.begin(),
                              replaced_serials_.end());
@@ -188,28 +185,22 @@ void Writer::describe(Transaction& transaction, CountMap& counts) const {
 }
 
 void Writer::prefetch_commits() const {
-  state_.table().prefetch(staged_, 0, [](const Staged& each) { return each.change.row->hash(); });
+  state_.table().prefetch(staged_, 0, [](const Staged& each) { return each.hash; });
 }
 
 PackedChange Writer::commit() {
-  Staged staged = std::move(staged_.front());
-  staged_.pop_front();
+  Staged staged = staged_.pop();
   for (std::size_t i = 0; i < staged.change.replaces.size(); ++i) replaced_serials_.pop_front();
   const PackedRow& row = *staged.change.row;
-  Latest& index = row.is_touch() ? touches_ : latest_;
-  const auto latest = index.find(row.name());
-  if (latest != index.end() && &*latest->second == &row) index.erase(latest);
   growth_ -= staged.growth;
   staged_bytes_ -= row.bytes();
-  state_.apply(staged.change, State::Journalled::yes);
+  state_.apply(staged.change, staged.hash, State::Journalled::yes);
   return std::move(staged.change);
 }
 
 // No peer has seen the numbers, but the next one would leave a hole.
 void Writer::withdraw(Time now) {
-  if (staged_.empty()) return;
-  latest_.clear();
-  touches_.clear();
+  if (staged_.size() == 0) return;
   staged_.clear();
   replaced_serials_.clear();
   staged_bytes_ = 0;
@@ -217,42 +208,44 @@ void Writer::withdraw(Time now) {
   renew(now.time_since_epoch().count());
 }
 
-const PackedRow* Writer::staged_touch_of(const PackedRow& value) const {
-  const auto touch = touches_.find(value.name());
-  return touch != touches_.end() && touch->second->target() == value.id ? &*touch->second : nullptr;
+const PackedRow* Writer::staged_touch_of(const PackedRow& value, const Name& name) const {
+  const PackedRow* touch = staged_.latest_touch(name);
+  return touch != nullptr && touch->target() == value.id() ? touch : nullptr;
 }
 
-Time Writer::hides_at(const PackedRow& value) const {
+Time Writer::hides_at(const PackedRow& value, const Name& name) const {
   const Table& table = state_.table();
-  if (const PackedRow* touch = staged_touch_of(value)) return table.lives().hides_at(*touch);
-  return table.lives().hides_at(value, table.rows_of(value.name()));
+  if (const PackedRow* touch = staged_touch_of(value, name)) return table.lives().hides_at(*touch);
+  if (!table.has_touches()) return table.lives().hides_at(value);
+  return table.lives().hides_at(value, table.rows_of(name));
 }
 
 const PackedRow* Writer::find(const Name& name, Time now) const {
-  if (const auto latest = latest_.find(name); latest != latest_.end()) {
-    const PackedRow& row = *latest->second;
-    return row.is_delete() || hides_at(row) <= now ? nullptr : &row;
+  if (const PackedRow* latest = staged_.latest(name)) {
+    return latest->is_delete() || hides_at(*latest, name) <= now ? nullptr : latest;
   }
-  const auto touch = touches_.find(name);
+  const PackedRow* touch = staged_.latest_touch(name);
   const PackedRow* shown = state_.table().find(name, now);
-  if (touch == touches_.end()) return shown;
+  if (touch == nullptr) return shown;
   // The touch will replace the values below its own, but not one that has arrived above it.
-  const PackedRef* touched = state_.table().held(name, touch->second->target());
+  const PackedRef* touched = state_.table().held(name, touch->target());
   if (touched == nullptr || (shown != nullptr && ranks_below(**touched, *shown))) return shown;
-  return hides_at(**touched) > now ? &**touched : nullptr;
+  return hides_at(**touched, name) > now ? &**touched : nullptr;
 }
 
 void Writer::check_invariants() const {
   std::size_t bytes = 0, replaced = 0;
   std::int64_t growth = 0;
-  for (const Staged& staged : staged_) {
-    BRUIT_CHECK(staged.change.row->is_touch() || latest_.contains(staged.change.row->name()));
+  for (std::size_t i = 0; i < staged_.size(); ++i) {
+    const Staged& staged = staged_[i];
+    const Name name = staged.change.row->name();
+    BRUIT_CHECK(staged.hash == name.hash);
+    BRUIT_CHECK(staged.change.row->is_touch() || staged_.latest(name) != nullptr);
     bytes += staged.change.row->bytes();
     replaced += staged.change.replaces.size();
     growth += staged.growth;
   }
   BRUIT_CHECK(bytes == staged_bytes_ && growth == growth_ && replaced == replaced_serials_.size());
-  BRUIT_CHECK(latest_.size() + touches_.size() <= staged_.size());
 }
 
 }  // namespace bruit::core::keys

@@ -10,9 +10,10 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <unordered_map>
+#include <utility>
 #include <vector>
 
+#include "bruit/core/keys/staged_changes.h"
 #include "bruit/core/keys/state.h"
 #include "bruit/core/mix.h"
 
@@ -28,14 +29,6 @@ struct Write {
 
 class Writer {
  public:
-  struct ByHash {
-    std::size_t operator()(const Name& name) const noexcept {
-      return static_cast<std::size_t>(name.hash);
-    }
-  };
-  // The latest staged write or delete of each name. A name points into its row.
-  using Latest = std::unordered_map<Name, PackedRef, ByHash>;
-
   // `state` outlives the writer.
   Writer(State& state, std::uint64_t random) : state_(state), origin_(mix(random)) {}
 
@@ -48,7 +41,12 @@ class Writer {
   bool has_room(std::span<const Write> writes, std::size_t bytes_max) const;
   // The same for Lives::all_bytes().
   bool has_room_in_all(std::span<const Write> writes, std::size_t bytes_max) const;
-  void stage(Write&& write, Duration wall, Time now);
+  void stage(Write&& write, Duration wall, Time now) {
+    const std::uint64_t hash = Name::of(write.space, write.key).hash;
+    stage(std::move(write), hash, wall, now);
+  }
+  // `hash` is that of the write's name.
+  void stage(Write&& write, std::uint64_t hash, Duration wall, Time now);
   // Adds all staged changes to a transaction that has the state's unstored changes, and to the
   // counts that it will store.
   void describe(Transaction& transaction, CountMap& counts) const;
@@ -61,10 +59,8 @@ class Writer {
   // The row that a read returns once the staged changes are durable, or null.
   const PackedRow* find(const Name& name, Time now) const;
   // When that row is hidden.
-  Time hides_at(const PackedRow& value) const;
-  const Latest& latest() const { return latest_; }
-  // The latest staged touch of each name, unless a write or a delete follows it.
-  const Latest& touches() const { return touches_; }
+  Time hides_at(const PackedRow& value, const Name& name) const;
+  const StagedChanges& changes() const { return staged_; }
   std::uint64_t origin() const { return origin_; }
   std::uint64_t next_number() const { return next_number_; }
   std::size_t staged() const { return staged_.size(); }
@@ -74,27 +70,22 @@ class Writer {
   void check_invariants() const;
 
  private:
-  struct Staged {
-    PackedChange change;
-    std::int64_t growth;
-  };
-
+  using Staged = StagedChanges::Entry;
   using BytesOf = std::size_t (Lives::*)(KeyRows) const;
   bool fits(std::span<const Write> writes, std::int64_t room, BytesOf bytes_of) const;
-  void stage_value(Write&& write, Duration wall, Time now);
-  void stage_touch(Write&& write, Duration wall, Time now);
+  void stage_value(Write&& write, const Name& name, Duration wall, Time now);
+  void stage_touch(Write&& write, const Name& name, Duration wall, Time now);
   Record number(Write&& write, std::uint64_t stamp, Duration wall, Time now);
   void replace(const PackedRow& row, Staged& staged);
   void push(Staged&& staged);
-  const PackedRow* staged_touch_of(const PackedRow& value) const;
+  const PackedRow* staged_touch_of(const PackedRow& value, const Name& name) const;
 
   State& state_;
   std::uint64_t origin_;
   std::uint64_t next_number_ = 0;
   std::optional<Duration> clock_offset_;  // of the wall clock at the latest write
-  std::deque<Staged> staged_;
+  StagedChanges staged_;
   std::deque<std::uint64_t> replaced_serials_;  // of each id that those replace, in their order
-  Latest latest_, touches_;
   std::size_t staged_bytes_ = 0;
   std::int64_t growth_ = 0;  // the sum over `staged_`
 };

@@ -17,7 +17,7 @@ class KeyDisk {
  public:
   void commit(const core::keys::Transaction& transaction) {
     for (const core::keys::PackedRef& row : rows_in(transaction.packed)) {
-      Row& stored = rows_[row->serial] = {record_of(*row, transaction.epoch), std::nullopt};
+      Row& stored = rows_[row->serial()] = {record_of(*row, transaction.epoch), std::nullopt};
       if (row->expires()) stored.deadline = row->deadline() - transaction.epoch;
     }
     for (const std::uint64_t serial : transaction.dropped) rows_.erase(serial);

@@ -11,13 +11,21 @@ void MemberHost::write_keys(std::uint32_t node, Time now) {
   const core::keys::Writer& writer = process.member->keys().writer();
   const std::vector<core::keys::Write> writes = key_workload_.draw();
   const auto staged_for = [&](const core::keys::Write& write) {
-    const core::keys::Writer::Latest& staged = write.is_touch ? writer.touches() : writer.latest();
-    const auto found = staged.find(core::keys::Name::of(write.space, write.key));
-    return found != staged.end() ? found->second : nullptr;
+    const auto name = core::keys::Name::of(write.space, write.key);
+    return write.is_touch ? writer.changes().latest_touch(name) : writer.changes().latest(name);
   };
-  std::vector<core::keys::PackedRef> before;
+  struct Earlier {
+    std::optional<core::keys::WriteId> id{};
+    std::optional<member_event::KeyOperation> operation{};  // unless it is a delete
+  };
+  std::vector<Earlier> before;
   before.reserve(writes.size());
-  for (const core::keys::Write& write : writes) before.push_back(staged_for(write));
+  for (const core::keys::Write& write : writes) {
+    const core::keys::PackedRow* row = staged_for(write);
+    Earlier& earlier = before.emplace_back();
+    if (row != nullptr) earlier.id = row->id();
+    if (row != nullptr && !row->is_delete()) earlier.operation = number_of(*row);
+  }
 
   const Duration since_1970 = wall(node, now).time_since_epoch();
   const auto refusal = input(node, now, [=](core::Member& member, Time time, auto& out) {
@@ -36,9 +44,9 @@ void MemberHost::write_keys(std::uint32_t node, Time now) {
                                    .ttl = write.ttl,
                                    .clock_offset = since_1970 - clock.time_since_epoch(),
                                    .is_touch = write.is_touch};
-    const core::keys::PackedRef row = staged_for(write);
-    if (row && (!before[i] || row->id != before[i]->id)) {
-      issued.id = {row->id.origin, row->id.number};
+    const core::keys::PackedRow* row = staged_for(write);
+    if (row != nullptr && row->id() != before[i].id) {
+      issued.id = {row->id().origin, row->id().number};
       issued.stamp = row->stamp;
       issued.bytes = row->bytes();
     }
@@ -46,7 +54,7 @@ void MemberHost::write_keys(std::uint32_t node, Time now) {
       touches_.emplace(row->tag(), number);
       issued.target = number_of(*writer.find(name, clock));
     }
-    if (before[i] && !before[i]->is_delete()) issued.staged = number_of(*before[i]);
+    if (before[i].operation) issued.staged = *before[i].operation;
     process.key_calls.back().push_back(number);
     context_.on_member(node, issued, now);
   }
