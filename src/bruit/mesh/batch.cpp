@@ -1,7 +1,5 @@
 #include "bruit/mesh/batch.h"
 
-#include <utility>
-
 #include "bruit/mesh/stored_value.h"
 
 namespace bruit::mesh {
@@ -17,32 +15,35 @@ std::size_t Batch::publish(std::string_view topic, std::string_view bytes, Space
 
 void Batch::set(std::string_view key, std::string_view value,
                 std::optional<std::chrono::nanoseconds> ttl, Space space) {
-  keys_.push_back({space, std::string(key), std::string(value), ttl});
+  written_.append(key).append(value);
+  keys_.push_back({space, key.size(), value.size(), ttl});
   bytes_ += key.size() + value.size();
 }
 
 void Batch::erase(std::string_view key, Space space) {
-  keys_.push_back({space, std::string(key), std::nullopt, std::nullopt});
+  written_ += key;
+  keys_.push_back({space, key.size(), std::nullopt, std::nullopt});
   bytes_ += key.size();
 }
 
 void Batch::expire(std::string_view key, std::optional<std::chrono::nanoseconds> ttl, Space space) {
-  keys_.push_back({space, std::string(key), std::nullopt, ttl, true});
+  written_ += key;
+  keys_.push_back({space, key.size(), std::nullopt, ttl, true});
   bytes_ += key.size();
 }
 
 void Batch::take_key_writes(Batch& other) {
-  for (KeyWrite& write : other.keys_) {
-    const std::size_t size = write.key.size() + (write.value ? write.value->size() : 0);
-    other.bytes_ -= size;
-    bytes_ += size;
-    keys_.push_back(std::move(write));
-  }
+  written_ += other.written_;
+  keys_.insert(keys_.end(), other.keys_.begin(), other.keys_.end());
+  bytes_ += other.written_.size();
+  other.bytes_ -= other.written_.size();
+  other.written_.clear();
   other.keys_.clear();
 }
 
 void Batch::clear() {
   keys_.clear();
+  written_.clear();
   values_.clear();
   stored_.clear();
   bytes_ = 0;

@@ -64,14 +64,15 @@ class Batch {
 
   struct KeyWrite {
     Space space;
-    std::string key;
-    std::optional<std::string> value;  // nothing in a delete or a touch
+    std::size_t key_size;
+    std::optional<std::size_t> value_size;  // nothing in a delete or a touch
     std::optional<std::chrono::nanoseconds> ttl;
     bool is_touch = false;
   };
 
   std::vector<Publish> values_;
   std::vector<KeyWrite> keys_;
+  std::string written_;  // the key and the value of each of `keys_`, one after the other
   std::string stored_;  // the values as the log stores them, one after the other
   std::size_t bytes_ = 0;
   bool awaits_keys_ = false;

@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <iterator>
 
+#include "bruit/core/prefetch.h"
 #include "bruit/mesh/member_clock.h"
 #include "bruit/mesh/stored_value.h"
 
 namespace bruit::mesh::detail {
 namespace {
+
+constexpr std::size_t prefetched_values_max = 256;
 
 // Returns how many of the ascending `positions` are below `position`.
 std::size_t count_below(const core::Fifo<std::uint64_t>& positions, std::uint64_t position) {
@@ -185,12 +188,19 @@ const TopicFeed::Positions& TopicFeed::positions_of(const Place& place) const {
 
 // Returns the position of the next item that the reader selects. If there is none, it returns the
 // reader's end, or its position if that is later.
-std::uint64_t TopicFeed::next_position(const Place& place) const {
+std::uint64_t TopicFeed::next_position(Place& place) const {
   const std::uint64_t end = end_of(place);
   std::uint64_t position = place.position;
   for (; position < end && !selects(place, position); ++position) {
     if (place.label.empty()) continue;
-    return first_from(positions_of(place), position, first_from(gaps_, position, end));
+    const Positions& positions = positions_of(place);
+    std::size_t& index = ++place.index;
+    if (index >= positions.size() || positions[index] < position ||
+        positions[index - 1] >= position) {
+      index = count_below(positions, position);
+    }
+    const std::uint64_t next = first_from(gaps_, position, end);
+    return index < positions.size() ? std::min(positions[index], next) : next;
   }
   return position;
 }
@@ -240,6 +250,24 @@ Gap TopicFeed::merge_gaps(std::uint64_t first, std::uint64_t end) const {
   }
   return {cursor_at(end - 1), GapReason::missed,
           has_known_size ? std::optional(count) : std::nullopt};
+}
+
+// The values of a long log are scattered over the memory, and a reader would wait for each in turn.
+void TopicFeed::prefetch(const Place& place, std::size_t count, bool is_reversed) const {
+  if (place.label.empty() || count < 2) return;
+  const Positions& positions = positions_of(place);
+  std::size_t first = count_below(positions, place.position);
+  std::size_t end = std::max(first, count_below(positions, end_of(place)));
+  count = std::min({count, end - first, prefetched_values_max});
+  if (is_reversed) first = end - count;
+  end = first + count;
+  for (std::size_t index = first; index < end; ++index) {
+    core::prefetch_line(&feed_.at(positions[index]));
+  }
+  for (std::size_t index = first; index < end; ++index) {
+    const core::Entry* const entry = feed_.at(positions[index]).entry();
+    if (entry != nullptr) core::prefetch_line(entry->value.bytes().data());
+  }
 }
 
 void TopicFeed::pass_value(std::uint64_t position, const OnValue& on_value) const {
@@ -293,6 +321,7 @@ bool TopicFeed::previous(Place& place, const OnValue& on_value, const OnGap& on_
 Cursor TopicFeed::read_reversed(Place place, std::size_t limit, const OnValue& on_value,
                                 const OnGap& on_gap) const {
   const std::optional<Gap> missed = take_missed(place);
+  if (on_value) prefetch(place, limit, true);
   while (limit > 0 && previous(place, on_value, on_gap)) --limit;
   if (limit > 0 && missed && on_gap) on_gap(*missed);
   // A range that ends at Cursor::oldest() is empty, and yields no gap.
@@ -307,6 +336,7 @@ Cursor TopicFeed::read(std::string_view topic, const ReadOptions& options, const
   if (options.limit == 0 && options.after != Cursor::now()) return options.after;
   Place place = open(topic, options);
   if (place.end < first_) return options.after;
+  if (on_value) prefetch(place, options.limit, false);
   for (std::size_t left = options.limit; left > 0 && next(place, on_value, on_gap);) --left;
   return cursor_at(place.position - 1);
 }

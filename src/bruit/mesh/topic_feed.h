@@ -30,6 +30,7 @@ class TopicFeed {
     std::string label{};  // see stored_value.h; empty for all topics
     std::uint64_t end = std::numeric_limits<std::uint64_t>::max();  // it reads what is before this
     bool ignores_window = false;  // It counts late items as history.
+    std::size_t index = 0;        // a guess of where its position is among those of its topic
   };
 
   // `feed` outlives it.
@@ -83,12 +84,13 @@ class TopicFeed {
   bool selects(const Place& place, std::uint64_t position) const;
   bool hides(const Place& place, std::uint64_t position) const;
   const Positions& positions_of(const Place& place) const;
-  std::uint64_t next_position(const Place& place) const;
+  std::uint64_t next_position(Place& place) const;
   std::uint64_t previous_end(const Place& place) const;
 
   std::optional<Gap> take_missed(Place& place) const;
   Gap merge_gaps(std::uint64_t first, std::uint64_t end) const;
   std::uint64_t end_of_gaps(const Place& place, std::uint64_t position) const;
+  void prefetch(const Place& place, std::size_t count, bool is_reversed) const;
   void pass_value(std::uint64_t position, const OnValue& on_value) const;
   bool previous(Place& place, const OnValue& on_value, const OnGap& on_gap) const;
   Cursor read_reversed(Place place, std::size_t limit, const OnValue& on_value,

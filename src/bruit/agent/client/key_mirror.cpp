@@ -93,7 +93,7 @@ void KeyMirror::take_state(Connection& connection) {
   }
   for (const auto& [key, value] : state) {
     const auto held = keys_.extract(key);
-    if (!held || held.mapped() != value) changed_.insert(key);
+    if (!held || held.mapped() != value) changed_.insert(changed_.end(), key);
   }
   for (const auto& [key, value] : keys_) changed_.insert(key);
   keys_ = std::move(state);

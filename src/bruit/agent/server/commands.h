@@ -10,6 +10,8 @@ namespace bruit::agent {
 
 // Subcommands precede the row of their command.
 std::span<const Command> all_commands();
+// Returns null if the table has no such command. The request has at least one argument.
+const Command* find_command(Arguments arguments);
 // The table has that name.
 const Command& command_named(std::string_view name);
 

@@ -21,6 +21,9 @@ constexpr std::size_t total_pending_bytes_max = 2 * pending_bytes_max;
 // The mesh starts a transaction only between handlers. If the waiting requests of all clients came
 // first, the journal's thread and this one would take turns instead of working at the same time.
 constexpr std::size_t key_writes_per_round = 128;
+// A command with many keys counts for several, so that the rows of a round are still in the
+// processor's cache when they are committed.
+constexpr std::size_t arguments_per_key_write = 8;
 // A batch that several commands share stays far below mesh::batch_size_max.
 constexpr std::size_t shared_bytes_max = 256 * kibibyte;
 static_assert(topic_bytes_max == mesh::topic_size_max);
@@ -76,7 +79,8 @@ bool Publishes::try_stage(Session& session, const Command& command, Arguments ar
   const bool is_of_keys = command.writes != Command::Writes::values;
   const bool writes_keys = command.writes == Command::Writes::keys;
   if (is_of_keys && !keeps_order(session, command.needs_all_keys)) return false;
-  if (!has_room(session, command.writes) || (writes_keys && !join_round(session))) return false;
+  if (!has_room(session, command.writes)) return false;
+  if (writes_keys && !join_round(session, arguments)) return false;
   batch_.clear();
   Stage stage{server_, session, batch_, session.state().database, buffer_};
   stage.writes_keys = writes_keys;
@@ -168,12 +172,13 @@ bool Publishes::keeps_order(Session& session, bool reads_keys) {
 }
 
 // A round ends after the handlers that were due at its beginning.
-bool Publishes::join_round(Session& session) {
-  if (round_size_ == key_writes_per_round) {
+bool Publishes::join_round(Session& session, Arguments arguments) {
+  if (round_size_ >= key_writes_per_round) {
     session.schedule_turn();
     return false;
   }
-  if (round_size_++ == 0) boost::asio::post(server_.context(), [this] { round_size_ = 0; });
+  if (round_size_ == 0) boost::asio::post(server_.context(), [this] { round_size_ = 0; });
+  round_size_ += 1 + arguments.size() / arguments_per_key_write;
   return true;
 }
 

@@ -69,7 +69,7 @@ class Publishes {
   };
 
   Lane& lane_of(Command::Writes writes) { return writes == Command::Writes::values ? log_ : keys_; }
-  bool join_round(Session& session);
+  bool join_round(Session& session, Arguments arguments);
   void add_command(Session& session, const Command& command, Arguments arguments,
                    std::string reply);
   bool try_to_share(const Command& command, Arguments arguments, std::size_t bytes);

@@ -41,6 +41,7 @@ struct PendingReply {
 
 class ReplyQueue {
  public:
+  std::size_t size() const { return replies_.size(); }
   bool empty() const { return replies_.empty(); }
   // Whether the client may have a further request pending.
   bool has_room() const;

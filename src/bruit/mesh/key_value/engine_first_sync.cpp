@@ -17,7 +17,7 @@ bool Engine::must_delay(const Batch& batch) const {
   if (has_delayed_calls()) return true;
   if (is_stopped_ || !keys().first_sync().is_awaited()) return false;
   const auto needs_sync = [](const Batch::KeyWrite& write) {
-    return core::keys::FirstSync::concerns(write.value.has_value(), write.ttl.has_value());
+    return core::keys::FirstSync::concerns(write.value_size.has_value(), write.ttl.has_value());
   };
   return std::ranges::any_of(batch.keys_, needs_sync) && check(batch);
 }

@@ -88,7 +88,7 @@ void KeyAccess::set(std::string_view key, std::string_view value,
 
 void KeyAccess::erase(std::string_view key) {
   stage_->batch.erase(key, options_.space);
-  stage_->keys[{options_.space, std::string(key)}].reset();
+  if (stage_->is_transaction) stage_->keys[{options_.space, std::string(key)}].reset();
 }
 
 void KeyAccess::expire(std::string_view key, mesh::KeyValue present,

@@ -8,6 +8,7 @@
 
 #include "bruit/agent/protocol/writer.h"
 #include "bruit/agent/server/command.h"
+#include "bruit/agent/server/keys/key_prefetch.h"
 #include "bruit/mesh/mesh.h"
 
 namespace bruit::agent {
@@ -21,6 +22,16 @@ class KeyAccess {
   explicit KeyAccess(Stage& stage);
 
   std::optional<mesh::KeyValue> get(std::string_view key) const;
+  // Calls visit(key) for each of the keys, whose lookups wait for the memory together.
+  template <typename Visit>
+  void for_each(Arguments keys, const Visit& visit) const {
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      if (i % prefetched_requests == 0 && i + 1 < keys.size()) {
+        mesh_.prefetch(keys.subspan(i), options_.space);
+      }
+      visit(keys[i]);
+    }
+  }
   // Like get(), but throws CommandError for a stream.
   std::optional<mesh::KeyValue> get_string(std::string_view key) const;
   // A key of the same name may exist too, if two agents have created them at the same time.
@@ -30,7 +41,7 @@ class KeyAccess {
   void include_hidden() { options_.includes_hidden = true; }  // in scans
   std::size_t size() const;
 
-  // These need a stage.
+  // These need a stage. Only in a transaction do later reads see their writes.
   void set(std::string_view key, std::string_view value, std::optional<mesh::Duration> ttl);
   void erase(std::string_view key);
   // `present` is what get() has returned.

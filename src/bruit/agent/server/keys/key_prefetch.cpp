@@ -3,12 +3,19 @@
 #include <array>
 #include <span>
 
-#include "bruit/agent/protocol/text.h"
+#include "bruit/agent/server/commands.h"
 
 namespace bruit::agent {
+namespace {
+
+bool is_prefetched(const Command& command, bool only_reads) {
+  return command.needs_all_keys || (!only_reads && command.writes == Command::Writes::keys);
+}
+
+}  // namespace
 
 void prefetch_keys(const mesh::Mesh& mesh, mesh::Space database, RequestParser& parser,
-                   std::string_view input) {
+                   std::string_view input, bool only_reads) {
   // Beside larger requests, a lookup takes little time.
   constexpr std::size_t window_bytes = 4 * kibibyte;
   input = input.substr(0, window_bytes);
@@ -17,8 +24,8 @@ void prefetch_keys(const mesh::Mesh& mesh, mesh::Space database, RequestParser& 
   while (count < keys.size() && input.starts_with('*') &&
          parser.parse(input, {}) == RequestParser::Status::complete) {
     const Arguments arguments = parser.arguments();
-    if (arguments.size() < 2 || !(is_word(arguments[0], "get") || is_word(arguments[0], "set")))
-      break;
+    const Command* const command = arguments.size() < 2 ? nullptr : find_command(arguments);
+    if (command == nullptr || command->keys.first != 1 || !is_prefetched(*command, only_reads)) break;
     keys[count++] = arguments[1];
     input.remove_prefix(parser.size());
     parser.reset();

@@ -11,9 +11,9 @@ namespace bruit::agent {
 
 inline constexpr std::size_t prefetched_requests = 16;
 
-// Looks at the GET and SET commands with which `input` starts. `parser` is between two requests,
-// and is so again afterwards.
+// Looks at the key commands with which `input` starts. `parser` is between two requests, and is so
+// again afterwards. With `only_reads`, it stops at a command that reads no key.
 void prefetch_keys(const mesh::Mesh& mesh, mesh::Space database, RequestParser& parser,
-                   std::string_view input);
+                   std::string_view input, bool only_reads);
 
 }  // namespace bruit::agent

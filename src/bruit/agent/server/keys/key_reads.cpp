@@ -14,7 +14,7 @@ namespace bruit::agent {
 namespace {
 
 constexpr std::size_t scan_count_default = 10;
-// A SCAN looks at up to this many keys of other databases to find its COUNT.
+// A SCAN looks at up to this many expired keys to find its COUNT.
 constexpr std::size_t scan_effort_min = 1000;
 
 // Collects the elements of an array, whose size is not known or whose bytes may be too many.
@@ -81,16 +81,19 @@ void key_get(KeyAccess& keys, Arguments arguments, Writer& reply) {
 
 void key_mget(KeyAccess& keys, Arguments arguments, Writer& reply) {
   Elements values(reply);
-  for (const std::string_view key : arguments.subspan(1)) {
+  keys.for_each(arguments.subspan(1), [&](std::string_view key) {
     const auto found = keys.get(key);
     values.add(found ? std::optional<std::string_view>(found->value) : std::nullopt);
-  }
+  });
   values.write(reply);
 }
 
 void key_exists(KeyAccess& keys, Arguments arguments, Writer& reply) {
-  const auto exists = [&](std::string_view key) { return keys.get(key) || keys.is_stream(key); };
-  reply.integer(static_cast<std::size_t>(std::ranges::count_if(arguments.subspan(1), exists)));
+  std::size_t count = 0;
+  keys.for_each(arguments.subspan(1), [&](std::string_view key) {
+    if (keys.get(key) || keys.is_stream(key)) ++count;
+  });
+  reply.integer(count);
 }
 
 void key_type(KeyAccess& keys, Arguments arguments, Writer& reply) {

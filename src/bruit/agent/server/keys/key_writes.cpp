@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <chrono>
 #include <limits>
 #include <utility>
@@ -146,10 +147,13 @@ void key_mset(KeyAccess& keys, Arguments arguments, Writer& reply) {
 void key_del(KeyAccess& keys, Arguments arguments, Writer& reply) {
   for (const std::string_view key : arguments.subspan(1)) refuse_stream(keys, key);
   std::size_t deleted = 0;
-  for (const std::string_view key : arguments.subspan(1)) {
+  boost::unordered_flat_set<std::string_view, std::hash<std::string_view>> seen;
+  if (arguments.size() > 2) seen.reserve(arguments.size());
+  keys.for_each(arguments.subspan(1), [&](std::string_view key) {
+    if (arguments.size() > 2 && !seen.insert(key).second) return;
     if (keys.get(key)) ++deleted;
     if (key.size() <= mesh::key_size_max) keys.erase(key);
-  }
+  });
   reply.integer(deleted);
 }
 
