@@ -68,7 +68,7 @@ TEST(StoreSize, IsAnnouncedBeforeALargeRun) {
         .finish()
         .err;
   };
-  EXPECT_THAT(note_for("200"), testing::ContainsRegex("about [67][0-9][0-9] MB.*--no-trace"));
+  EXPECT_THAT(note_for("200"), testing::ContainsRegex("about 2[0-9][0-9] MB.*lower --time-limit"));
   EXPECT_THAT(note_for("20"), Not(HasSubstr("MB")));
 }
 

@@ -2,6 +2,7 @@
 // message, and bounds on what is large.
 #include "bruit/report/run_record.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -9,8 +10,10 @@
 #include <fstream>
 #include <sstream>
 
+#include "bruit/checkers/history/history_io.h"
 #include "bruit/report/read_run.h"
 #include "bruit/simulator/simulation.h"
+#include "bruit/workbench/trace/trace_reader.h"
 #include "bruit/workbench/trace/trace_writer.h"
 #include "bruit/workbench/workloads/challenge.h"
 
@@ -25,6 +28,23 @@ RunRecord record_of(const std::string& trace, const Bounds& bounds = {}) {
   RunRecord record;
   read_trace(in, "trace.jsonl", bounds, record);
   return record;
+}
+
+TEST(LongReads, AreTheirNodesPreviousReadWithAChange) {
+  const auto read = [](const char* node, const char* added, const char* removed) {
+    return fmt::format(
+        R"({{"at":1,"event":"operation","type":"ok","process":0,"f":"read","change":)"
+        R"({{"node":"{}","added":[{}],"removed":[{}]}}}})"
+        "\n",
+        node, added, removed);
+  };
+  const History history =
+      record_of(read("n0", "1,2,2", "") + read("n1", "5", "") + read("n0", "3", "2,1")).history;
+  EXPECT_EQ(to_string(value_edn(history.ops[1], history.elements)), "[5]");
+  EXPECT_EQ(to_string(value_edn(history.ops[2], history.elements)), "[2 3]");
+  EXPECT_THROW(record_of(read("n0", "1", "") + read("n1", "", "1")), TraceError);
+  EXPECT_THROW(record_of(R"({"at":0,"event":"start","version":3,"workload":"echo","nodes":[]})"),
+               TraceError);
 }
 
 // A client broadcasts 7 at n0 10 ms into the run; n0 tells n1 and n2, the second message is lost,

@@ -27,6 +27,7 @@
 #include "bruit/report/messages/packet_messages.h"
 #include "bruit/report/messages/stale_replies.h"
 #include "bruit/workbench/record/record_file.h"
+#include "bruit/workbench/trace/read_change.h"
 #include "bruit/workbench/trace/trace_reader.h"
 #include "bruit/workbench/trace/violation.h"
 
@@ -76,8 +77,11 @@ Edn error_of(const std::string& text) {
 // Takes the events of a trace one after the other.
 class Recorder {
  public:
-  Recorder(const Bounds& bounds, RunRecord& record)
-      : bounds_(bounds),
+  Recorder(const TraceReader& reader, std::string_view file, const Bounds& bounds,
+           RunRecord& record)
+      : reader_(reader),
+        file_(file),
+        bounds_(bounds),
         record_(record),
         ends_(record),
         values_(record.history.elements),
@@ -136,7 +140,8 @@ class Recorder {
     found_.clear();
     collect_values(sent.body, found_);
     if (message.from != a_client && message.to == a_client) {
-      // An answer: what a node lists, it has.
+      // An answer: what a node lists, it has. A long one lists only what is new.
+      collect_added(sent.body);
       for (const auto* value : found_) {
         if (const auto element = values_.find_broadcast(*value)) {
           arrive(*element, message.from, index, Arrival::Source::read);
@@ -217,17 +222,43 @@ class Recorder {
       const ElementId element = values_.intern(*operation.value);
       values_.mark_broadcast(element);
       op.value = element;
+    } else if (operation.change) {
+      op.value = apply(*operation.change);
     } else if (of_sets && op.f == "read" && operation.value && operation.value->is_array()) {
-      const json::array& items = operation.value->get_array();
-      ElementList list;
-      for (const auto& item : items) list.push_back(values_.intern(item));
       ElementList& last = last_reads_[operation.process];
-      last = ElementList::continuing(last, list);
+      last = ElementList::continuing(last, list_of<ElementList>(operation.value->get_array()));
       op.value = last;
     } else if (operation.value) {
       op.value = to_edn(*operation.value);
     }
     record_.history.ops.push_back(std::move(op));
+  }
+
+  void collect_added(const json::object& reply) {
+    for (const char* const field : {"messages", "value"}) {
+      const json::value* const change = reply.if_contains(field);
+      if (change == nullptr || !change->is_object()) continue;
+      const json::value* const added = change->get_object().if_contains("added");
+      if (added == nullptr || !added->is_array()) continue;
+      for (const json::value& value : added->get_array()) found_.push_back(&value);
+    }
+  }
+
+  template <typename List>
+  List list_of(const json::array& items) {
+    List list;
+    for (const auto& item : items) list.push_back(values_.intern(item));
+    return list;
+  }
+
+  ElementList apply(const trace::Change& change) {
+    using Ids = std::vector<ElementId>;
+    ElementList& latest = long_reads_[change.node];
+    const auto list = list_after(latest, {list_of<Ids>(change.added), list_of<Ids>(change.removed)});
+    if (list) return latest = *list;
+    throw TraceError(file_, reader_.line(),
+                     "the read removes a value that the node's previous read lacks; expected a "
+                     "trace with all of its operations");
   }
 
   void on(trace::FaultEvent& fault) { record_.faults.push_back({now_, std::move(fault.text)}); }
@@ -322,6 +353,8 @@ class Recorder {
     record_.arrivals.push_back({now_, element, node, message, source});
   }
 
+  const TraceReader& reader_;
+  std::string_view file_;
   const Bounds& bounds_;
   RunRecord& record_;
   Ends ends_;
@@ -330,6 +363,7 @@ class Recorder {
   Duration now_{};
   std::optional<Duration> zero_;
   std::unordered_map<std::int64_t, ElementList> last_reads_;  // by process
+  std::unordered_map<std::string, ElementList> long_reads_;   // by node
   std::unordered_map<std::string, std::uint32_t> type_numbers_;
   std::unordered_map<std::uint64_t, std::uint32_t> under_way_;  // by id: positions in messages
   // By sender and receiver: the highest position in messages that has arrived.
@@ -463,7 +497,7 @@ void read_results_and_trace(const fs::path& run, const Bounds& bounds, RunRecord
 
 void read_trace(std::istream& in, std::string_view file, const Bounds& bounds, RunRecord& record) {
   TraceReader reader(in, file);
-  Recorder recorder(bounds, record);
+  Recorder recorder(reader, file, bounds, record);
   while (auto event = reader.next()) recorder.take(std::move(*event));
   recorder.finish();
   find_late_deliveries(record);

@@ -64,11 +64,27 @@ void append_edn_line(std::string& out, const Op& op, const ElementTable& element
   out += "}\n";
 }
 
-// As jepsen.util/prn-op prints it.
+// Each read of a set lists all values, and history.edn has them already. The remark makes the row
+// invalid, so that no program checks what is left of it.
+void append_abbreviated(std::string& out, const ElementList& list, const ElementTable& elements) {
+  const auto text = [&](std::size_t place) -> const std::string& {
+    return elements.text(list[place]);
+  };
+  const std::size_t size = list.size();
+  out += fmt::format("[{} {} {} ... {} {} {}] ({} values, see history.edn)", text(0), text(1),
+                     text(2), text(size - 3), text(size - 2), text(size - 1), size);
+}
+
+// As jepsen.util/prn-op prints it, except for a long read.
 void append_txt_line(std::string& out, const Op& op, const ElementTable& elements) {
   append_process(out, op.process);
   out += fmt::format("\t:{}\t:{}\t", to_string(op.type), op.f);
-  append_value(out, op.value, elements);
+  constexpr std::size_t listed_max = 100;
+  if (const auto* list = std::get_if<ElementList>(&op.value); list && list->size() > listed_max) {
+    append_abbreviated(out, *list, elements);
+  } else {
+    append_value(out, op.value, elements);
+  }
   if (!op.error.is_nil()) {
     out += '\t';
     append_edn(out, op.error);

@@ -24,19 +24,18 @@ StoreEstimate estimate_store_size(const TestOptions& options) {
   // Rounded from stored runs.
   constexpr double history_bytes_per_operation = 300;
   constexpr double trace_bytes_per_operation = 100;
-  constexpr double trace_bytes_per_value = 3;
   const double operations = expected_operation_count(options);
   StoreEstimate estimate{.history_bytes = history_bytes_per_operation * operations,
                          .trace_bytes = trace_bytes_per_operation * operations,
                          .is_quadratic = options.load.workload == Workload::broadcast ||
                                          options.load.workload == Workload::g_set};
   if (!estimate.is_quadratic) return estimate;
-  // Half of the operations add a value. The others return half of all values on average.
+  // Half of the operations add a value. The others return half of all values on average, which only
+  // history.edn lists.
   const double values = operations / 2;
   const double values_read = values * (values / 2 + options.load.concurrency);
   const double digits = std::ceil(std::log10(std::max(values, 10.0)));
-  estimate.history_bytes += 2 * values_read * (digits + 1);
-  estimate.trace_bytes += trace_bytes_per_value * values_read;
+  estimate.history_bytes += values_read * (digits + 1);
   return estimate;
 }
 

@@ -77,6 +77,17 @@ class TraceReader::Fields {
   json::object object_or_empty(std::string_view name) const {
     return line_.contains(name) ? object(name) : json::object();
   }
+  json::array array(std::string_view name) const {
+    json::value& value = required(name, "an array");
+    if (!value.is_array()) wrong(name, value, "an array");
+    return std::move(value.get_array());
+  }
+  std::optional<trace::Change> change_if_there(std::string_view name) const {
+    if (!line_.contains(name)) return std::nullopt;
+    json::object members = object(name);
+    const Fields change(reader_, members);
+    return trace::Change{change.text("node"), change.array("added"), change.array("removed")};
+  }
   json::value value(std::string_view name) const { return std::move(required(name, "a value")); }
   std::optional<json::value> value_if_there(std::string_view name) const {
     if (!line_.contains(name)) return std::nullopt;
@@ -221,7 +232,8 @@ trace::Event TraceReader::read(json::object& line) {
                                   .f = fields.text("f"),
                                   .value = fields.value_if_there("value"),
                                   .error = fields.text_or_empty("error"),
-                                  .final = fields.flag_or_false("final")};
+                                  .final = fields.flag_or_false("final"),
+                                  .change = fields.change_if_there("change")};
   } else if (name == "fault") {
     event.what = trace::FaultEvent{fields.text("fault")};
   } else if (name == "load") {
@@ -231,6 +243,10 @@ trace::Event TraceReader::read(json::object& line) {
   } else if (name == "violation") {
     event.what = trace::Violation{fields.text("invariant"), fields.text("what")};
   } else if (name == "start") {
+    if (fields.has("version") && fields.number("version") > trace::version) {
+      fail(fmt::format("the trace has version {}; expected at most {}. Upgrade bruit to read it",
+                       fields.number("version"), trace::version));
+    }
     event.what = trace::Start{fields.text("workload"), fields.names("nodes"),
                               fields.object_or_empty("options")};
   } else {

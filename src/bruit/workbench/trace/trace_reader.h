@@ -7,6 +7,7 @@
 // no error, complete() and cut_short() tell.
 #pragma once
 
+#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <cstddef>
@@ -25,6 +26,8 @@
 namespace bruit::workbench {
 
 namespace trace {
+
+inline constexpr std::uint64_t version = 2;
 
 // The first line: who takes part. Traces of older versions have none.
 struct Start {
@@ -55,6 +58,12 @@ struct Visible {
   std::string node;
   boost::json::value value;
 };
+// A long read, as its difference from the node's previous one (read_change.h).
+struct Change {
+  std::string node;
+  boost::json::array added;
+  boost::json::array removed;
+};
 struct Operation {
   OpType type = OpType::invoke;
   std::int64_t process = 0;
@@ -63,6 +72,7 @@ struct Operation {
   std::optional<boost::json::value> value;
   std::string error;  // EDN text, empty if there is none
   bool final = false;
+  std::optional<Change> change{};  // in place of `value`
 };
 struct FaultEvent {
   std::string text;  // as in a schedule: "kill n2"

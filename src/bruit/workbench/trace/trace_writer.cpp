@@ -9,6 +9,8 @@
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/network/client_codec.h"
+#include "bruit/workbench/trace/read_change.h"
+#include "bruit/workbench/trace/trace_reader.h"
 
 namespace bruit::workbench {
 namespace {
@@ -26,6 +28,38 @@ void append_milliseconds(Duration duration, std::string& out) {
 // Of a field that is not the first.
 void append_name(std::string_view name, std::string& out) {
   out.append(",\"").append(name).append("\":");
+}
+
+// The field of a reply that lists a whole set, or an empty text if the workload has none.
+std::string_view field_of_reads(Workload workload) {
+  if (workload == Workload::broadcast) return "messages";
+  return workload == Workload::g_set ? "value" : "";
+}
+
+std::span<const boost::json::value> list_in(const boost::json::object* body,
+                                            std::string_view field) {
+  const boost::json::value* const value = body != nullptr ? body->if_contains(field) : nullptr;
+  if (value == nullptr || !value->is_array()) return {};
+  return {value->get_array().data(), value->get_array().size()};
+}
+
+template <typename Value, typename Append>
+void append_change(const ReadChange<Value>& change, std::size_t count, std::string& out,
+                   const Append& append) {
+  const auto append_list = [&](std::string_view name, const std::vector<Value>& values) {
+    append_name(name, out);
+    out += '[';
+    const char* separator = "";
+    for (const Value& value : values) {
+      out += std::exchange(separator, ",");
+      append(value);
+    }
+    out += ']';
+  };
+  out += fmt::format("\"count\":{}", count);
+  append_list("added", change.added);
+  append_list("removed", change.removed);
+  out += '}';
 }
 
 }  // namespace
@@ -75,9 +109,63 @@ void TraceWriter::add_options() {
       to_string(options_.environment.network), options_.seed);
 }
 
+// It continues and closes an object.
+void TraceWriter::add_change(ElementList& latest, const ElementList& list) {
+  append_change(change_between<ElementId>(latest, list), list.size(), line_,
+                [this](ElementId element) { bodies_->write_value(element, line_); });
+  latest = list;
+}
+
+bool TraceWriter::try_to_add_long_reply(const Packet& packet) {
+  const std::uint32_t node = packet.source.index();
+  if (const auto* const reply = std::get_if<Reply>(&packet.payload)) {
+    if (reply->elements.size() < long_read_size_min) return false;
+    line_ += fmt::format(R"({{"type":"ok","in_reply_to":{},"messages":{{)", reply->in_reply_to);
+    add_change(replies_[node], reply->elements);
+    line_ += '}';
+    return true;
+  }
+  const auto* const body = std::get_if<JsonBody>(&packet.payload);
+  const std::string_view field = field_of_reads(options_.load.workload);
+  if (body == nullptr || field.empty() || !packet.destination.is_client()) return false;
+  const std::span<const boost::json::value> list = list_in(body->fields.get(), field);
+  if (list.size() < long_read_size_min) return false;
+  const auto previous = std::exchange(json_replies_[node], body->fields);
+  char separator = '{';
+  for (const auto& [name, value] : *body->fields) {
+    line_ += std::exchange(separator, ',');
+    maelstrom::append_json_string(name, line_);
+    line_ += ':';
+    const auto append = [this](const auto& each) { maelstrom::append_json(each, line_); };
+    if (std::string_view(name) == field) {
+      line_ += '{';
+      append_change(change_between(list_in(previous.get(), field), list), list.size(), line_, append);
+    } else {
+      append(value);
+    }
+  }
+  line_ += '}';
+  return true;
+}
+
+void TraceWriter::add_read(Process process, const ElementList& list) {
+  if (list.size() < long_read_size_min) {
+    line_ += ",\"value\":";
+    bodies_->write_values(list, line_);
+    return;
+  }
+  const LoadOptions& load = options_.load;
+  const std::uint32_t node = cluster_of(load).node_of(process);
+  line_ += R"(,"change":{"node":)";
+  maelstrom::append_json_string(load.nodes[node], line_);
+  line_ += ',';
+  add_change(reads_[node], list);
+}
+
 void TraceWriter::on_start(const ElementTable& elements) {
   bodies_.emplace(options_.load, elements);
   begin(Time{}, "start");
+  add_integer("version", trace::version);
   add_string("workload", to_string(options_.load.workload));
   line_ += ",\"nodes\":";
   char separator = '[';
@@ -95,7 +183,7 @@ void TraceWriter::on_sent(const Packet& packet) {
   begin(packet.sent_at, "sent");
   add_ends(packet);
   line_ += ",\"body\":";
-  bodies_->write_body(packet, line_);
+  if (!try_to_add_long_reply(packet)) bodies_->write_body(packet, line_);
   end();
 }
 
@@ -134,8 +222,7 @@ void TraceWriter::on_operation(const Op& op, Time now) {
     line_ += ",\"value\":";
     append_json_line(*edn, line_);
   } else if (const auto* list = std::get_if<ElementList>(&op.value)) {
-    line_ += ",\"value\":";
-    bodies_->write_values(*list, line_);
+    add_read(op.process, *list);
   }
   if (!op.error.is_nil()) add_string("error", to_string(op.error));
   if (op.final) line_ += ",\"final\":true";

@@ -1,6 +1,6 @@
 // TraceWriter: every event of a run as a line of JSON, for people and their tools.
 //
-//     {"at":0,"event":"start","workload":"broadcast","nodes":["n0",...],"options":{"rate":100,...}}
+//     {"at":0,"event":"start","version":2,"workload":"broadcast","nodes":["n0",...],"options":{...}}
 //     {"at":0,"event":"load"}
 //     {"at":0,"event":"operation","type":"invoke","process":0,"f":"broadcast","value":0}
 //     {"at":0,"event":"sent","id":22,"from":"c10","to":"n0","body":{"type":"broadcast",...}}
@@ -20,9 +20,18 @@
 // trace hash is known. A message that is lost or received has the id with which it was sent. Values
 // are JSON; what a read returned is a list of them. docs/workbench/results.md says more;
 // trace_reader.h reads it back.
+//
+// A read of more than 100 values is written as a ReadChange, in which version 2 differs from a
+// trace without a version. The reply differs from the node's previous reply in this form, and the
+// operation from the node's previous operation in this form:
+//
+//     "body":{"type":"read_ok","messages":{"count":103,"added":[101,102],"removed":[]},...}
+//     "f":"read","change":{"node":"n0","count":103,"added":[101,102],"removed":[]}
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <optional>
 #include <ostream>
 #include <span>
@@ -71,6 +80,9 @@ class TraceWriter final : public EventLog {
   void add_string(std::string_view name, std::string_view text);
   void add_ends(const Packet& packet);
   void add_options();
+  void add_change(ElementList& latest, const ElementList& list);
+  bool try_to_add_long_reply(const Packet& packet);
+  void add_read(Process process, const ElementList& list);
 
   std::ostream& out_;
   const TestOptions& options_;
@@ -78,6 +90,9 @@ class TraceWriter final : public EventLog {
   std::uint64_t written_ = 0;
   std::uint64_t left_out_ = 0;
   std::optional<BodyWriter> bodies_;  // from on_start() on
+  // The latest long reads, by node. A program replies with JSON, and a simulated node with a list.
+  std::map<std::uint32_t, ElementList> reads_, replies_;
+  std::map<std::uint32_t, std::shared_ptr<const boost::json::object>> json_replies_;
   std::string line_;
 };
 

@@ -76,6 +76,12 @@ void OpReader::take_row(Fields& fields) {
   // more likely the rest of a mistyped value, or the next row.
   const bool may_have_error = fields.type == OpType::fail || fields.type == OpType::info;
   const bool has_tab = std::find(value_end, text_.position(), '\t') != text_.position();
+  if (const char* const rest = text_.position(); !has_tab) {
+    if (take_rest_of_line(text_).ends_with("values, see history.edn)")) {
+      text_.fail(rest, "the read is abbreviated; check history.edn instead");
+    }
+    text_.go_to(rest);
+  }
   if (is_at_row() || (!has_tab && (!may_have_error || value_end == text_.position()))) {
     text_.expected("the end of the row, or a tab and an error");
   }
