@@ -78,10 +78,19 @@ TEST(PacketMessages, NameTheTwoRequestsOfAnOverlapAndTheirReplies) {
       {.to = 1, .connection = 1, .order = 1, .label = "POST /a"},
       {.to = 1, .connection = 2, .order = 2, .label = "POST /b"},
       {.from = 1, .is_reply = true, .connection = 2, .order = 3, .label = "200 OK"}};
-  replace_messages_by_packets(packets, race, record);
+  replace_messages_by_packets(packets, {}, record, race);
   EXPECT_EQ(record.packet_details.at(0).role, Role::first);
   EXPECT_EQ(record.packet_details.at(1).role, Role::second);
   EXPECT_EQ(record.packet_details.at(2).role, Role::second);
+}
+
+TEST(PacketMessages, ShowAStatementOnceThatIsWrittenInParts) {
+  RunRecord record;
+  record.nodes = {"api", "db"};
+  const PacketRecord part{.to = 1, .connection = 1, .label = "DELETE FROM a", .is_part = true};
+  const PacketRecord execution{.to = 1, .connection = 1, .label = part.label};
+  replace_messages_by_packets(std::vector{part, part, execution}, {}, record);
+  EXPECT_EQ(record.body_of(0), part.label);
 }
 
 TEST(PacketMessages, JoinABodyWithItsHeaderAndNeverMakeItAType) {

@@ -138,7 +138,7 @@ TEST(ApplicationSteps, ASeriesOfOutagesIsToldOnce) {
       ElementsAre(
           Pair("check-failed",
                AllOf(HasSubstr("after db was killed 3 times, and the load ran during the outages."),
-                     HasSubstr("The load ran 3 times more, and failed 3 times.")))));
+                     HasSubstr("The load was repeated 3 times, and failed 3 times.")))));
 }
 
 TEST(ApplicationSteps, ACheckThatDidNotRunProvesNothing) {

@@ -138,13 +138,16 @@ std::vector<PacketMessage> messages_of(std::span<const PacketRecord> packets, co
     std::optional<PacketMessage> next = conversations.on_packet(packet);
     auto& [previous, position] = latest[packet.connection];
     const bool continues = previous != nullptr && is_continued_by(*previous, packet);
+    // A driver may write one statement in several parts, which all have its label.
+    const bool repeats =
+        continues && (previous->is_part || packet.is_part) && previous->label == packet.label;
     previous = &packet;
     if (!next) continue;
     const PacketDetail::Role role = roles.of(packet);
     const bool is_handshake = packet.kind == PacketKind::data && handshakes.includes(packet);
     if (continues) {
       PacketMessage& first = all[position];
-      if (first.body.size() < bounds.node_body_bytes) first.body += " " + next->body;
+      if (!repeats && first.body.size() < bounds.node_body_bytes) first.body += " " + next->body;
       first.detail.role = std::max(first.detail.role, role);
       first.message.is_heartbeat = first.message.is_heartbeat && is_handshake;
       continue;

@@ -368,16 +368,17 @@ std::optional<FaultStory::Entry> FaultStory::describe_series(
       .moment = fmt::format("{} {} times{}", effect, all.size(),
                             loads.empty() ? "" : ", and the load ran during the outages"),
       .detail = fmt::format(
-          "{} first {}{}, and last {}.{} If fewer outages pass, look for something that each one "
-          "uses up, such as a connection that is not returned to its pool after an error.",
+          "{} first {}{}, and last {}.{} If the test passes with fewer outages, look for "
+          "something that each one uses up, such as a connection that is not returned to its pool "
+          "after an error.",
           effect, at_time(all.front().from - *load_began_), describe_length(0),
           at_time(all.back().from - *load_began_),
-          loads.empty()
-              ? ""
-              : fmt::format(" The load ran {} more, and failed {}.", count_of(loads.size(), "time"),
-                            count_of(static_cast<std::size_t>(
-                                         std::ranges::count(loads, false, &CommandRun::has_passed)),
-                                     "time"))),
+          loads.empty() ? ""
+                        : fmt::format(" The load was repeated {}, and failed {}.",
+                                      count_of(loads.size(), "time"),
+                                      count_of(static_cast<std::size_t>(std::ranges::count(
+                                                   loads, false, &CommandRun::has_passed)),
+                                               "time"))),
       .at = all.front().from,
       .host = node_of(fault),
       .service = service_struck_by(fault)};
