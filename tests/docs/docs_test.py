@@ -29,7 +29,6 @@ A comment before a block says more, with commas between:
     <!-- test: not here, WHY --> is not run
     <!-- test: needs virtual time -->  is not run where that is unavailable. Other blocks run without --virtual-time there
     <!-- test: needs program go -->    is not run where that program is missing
-    <!-- test: needs core files -->    is not run where the system forbids core files, or sends them elsewhere
     <!-- test: needs containers -->    is run only by scripts/check-containers, whose files are then in the folder
 
 Output that differs between machines is shown as it was once printed. A comment above the others, from a line
@@ -45,7 +44,6 @@ import difflib
 import functools
 import os
 import re
-import resource
 import shutil
 import subprocess
 import sys
@@ -168,13 +166,6 @@ def bare(code):
     return re.sub(r"//[^\n]*|\s+", "", code)
 
 
-def writes_core_files() -> bool:
-    """Returns whether a program that crashes can leave a file whose name begins with "core" in its directory."""
-    pattern = Path("/proc/sys/kernel/core_pattern")
-    is_allowed = resource.getrlimit(resource.RLIMIT_CORE)[1] == resource.RLIM_INFINITY
-    return is_allowed and pattern.exists() and pattern.read_text().startswith("core")
-
-
 class Tester:
     def __init__(self, source, binaries, slow):
         self.source, self.slow = source, slow
@@ -245,9 +236,6 @@ class Tester:
             return
         if block.marked("needs virtual time") is not None and not self.has_virtual_time:
             print(f"{block.page}:{block.line}: skipped, because virtual time is unavailable", flush=True)
-            return
-        if block.marked("needs core files") is not None and not writes_core_files():
-            print(f"{block.page}:{block.line}: skipped, because this system writes no core files", flush=True)
             return
         if (name := block.marked("needs program")) is not None and not shutil.which(name):
             print(f"{block.page}:{block.line}: skipped, because {name} is missing", flush=True)
