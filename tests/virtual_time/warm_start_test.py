@@ -79,14 +79,15 @@ print(found)""") + STAY})
         self.assert_is_same(warm_starts=1)
         self.assertIn(b"asyncio/base_events.py", self.starts.read_bytes())
 
-    def test_a_start_at_another_time_is_stored_when_that_time_recurs(self):
+    def test_a_nearly_full_file_stores_a_start_only_when_its_time_recurs(self):
         self.write({"s": HEAVY + STAY})
-        stored = []
-        for time_of_restart in "1s", "2s", "3s", "2s", "2s":
-            before = self.starts.stat().st_size
+        self.run_warm(*self.faults("0s kill s", "1s restart s"))
+        counts = []
+        for time_of_restart in "2s", "3s", "2s", "2s":
+            os.truncate(self.starts, 900 << 20)
             self.run_warm(*self.faults("0s kill s", f"{time_of_restart} restart s"))
-            stored.append((self.starts.stat().st_size > before, self.warm_starts))
-        self.assertEqual(stored, [(True, 0), (False, 1), (False, 1), (True, 1), (False, 2)])
+            counts.append(self.warm_starts)
+        self.assertEqual(counts, [1, 1, 1, 2])
 
     def test_a_short_prologue_is_not_stored(self):
         self.write({"s": f"ls /dev/null{STAY}"})

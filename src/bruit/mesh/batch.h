@@ -73,7 +73,7 @@ class Batch {
   std::vector<Publish> values_;
   std::vector<KeyWrite> keys_;
   std::string written_;  // the key and the value of each of `keys_`, one after the other
-  std::string stored_;  // the values as the log stores them, one after the other
+  std::string stored_;   // the values as the log stores them, one after the other
   std::size_t bytes_ = 0;
   bool awaits_keys_ = false;
 };

@@ -254,7 +254,8 @@ class Recorder {
   ElementList apply(const trace::Change& change) {
     using Ids = std::vector<ElementId>;
     ElementList& latest = long_reads_[change.node];
-    const auto list = list_after(latest, {list_of<Ids>(change.added), list_of<Ids>(change.removed)});
+    const auto list =
+        list_after(latest, {list_of<Ids>(change.added), list_of<Ids>(change.removed)});
     if (list) return latest = *list;
     throw TraceError(file_, reader_.line(),
                      "the read removes a value that the node's previous read lacks; expected a "

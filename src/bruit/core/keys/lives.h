@@ -23,7 +23,8 @@
 namespace bruit::core::keys {
 
 struct Slot {
-  // The row's space and some bits of its hash, by which a Table finds it without reading the others.
+  // The row's space and some bits of its hash, by which a Table finds it without reading the
+  // others.
   std::uint16_t mark;
   PackedRef row;
 };

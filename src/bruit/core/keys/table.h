@@ -125,7 +125,9 @@ class Table {
 
     Span hashes() const { return hashes_of(range, bits); }
     Place half(unsigned which) const { return {2 * range + which, bits + 1}; }
-    std::size_t node() const { return static_cast<std::size_t>((std::uint64_t{1} << bits) + range); }
+    std::size_t node() const {
+      return static_cast<std::size_t>((std::uint64_t{1} << bits) + range);
+    }
   };
   using SpaceSet = std::uint16_t;  // bit n stands for space n
 
@@ -155,7 +157,8 @@ class Table {
   // Removes the slots with the first hash from `slots`, and returns them.
   static std::span<const Slot> take_hash(std::span<const Slot>& slots);
   static void prefetch_rows(std::span<const Slot> slots);
-  bool visit_keys(Place place, std::uint32_t space, std::uint64_t hash, const VisitKey& visit) const;
+  bool visit_keys(Place place, std::uint32_t space, std::uint64_t hash,
+                  const VisitKey& visit) const;
   static SpaceSet spaces_of(const Bucket& bucket);
   void update_spaces(Place place);
   void split_next_bucket();

@@ -10,6 +10,11 @@ constexpr unsigned cursor_bits = 53;
 
 std::uint64_t cursor_of(std::uint64_t hash) { return range_of(hash, cursor_bits); }
 
+// `shown` is the row that a read of its key returns.
+bool is_visited(const PackedRow& row, const PackedRow* shown, View::Hidden hidden) {
+  return hidden == View::Hidden::are_visited ? !row.is_touch() : &row == shown;
+}
+
 }  // namespace
 
 const PackedRow* View::find(const Name& name) const {
@@ -54,8 +59,7 @@ std::uint64_t View::scan(std::uint32_t space, std::uint64_t cursor, std::size_t 
     latest = &any;
     const PackedRow* shown = has_staged ? find(any.name()) : table_.lives().shown(rows, now_);
     for (const Slot& slot : rows) {
-      const PackedRow& row = *slot.row;
-      if (hidden == Hidden::are_visited ? !row.is_touch() : &row == shown) visit(row);
+      if (is_visited(*slot.row, shown, hidden)) visit(*slot.row);
     }
     return true;
   });

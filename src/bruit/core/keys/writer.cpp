@@ -81,9 +81,9 @@ bool Writer::fits(std::span<const Write> writes, std::int64_t room, BytesOf byte
   growth = 0;
   for (const auto& [name, size] : sizes) {
     const PackedRow* latest = staged_.latest(name);
-    growth += size - (latest != nullptr
-                          ? bytes_after(*latest)
-                          : signed_bytes((table.lives().*bytes_of)(table.rows_of(name))));
+    growth +=
+        size - (latest != nullptr ? bytes_after(*latest)
+                                  : signed_bytes((table.lives().*bytes_of)(table.rows_of(name))));
   }
   return growth <= std::max<std::int64_t>(room, 0);
 }

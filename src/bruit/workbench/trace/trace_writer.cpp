@@ -139,7 +139,8 @@ bool TraceWriter::try_to_add_long_reply(const Packet& packet) {
     const auto append = [this](const auto& each) { maelstrom::append_json(each, line_); };
     if (std::string_view(name) == field) {
       line_ += '{';
-      append_change(change_between(list_in(previous.get(), field), list), list.size(), line_, append);
+      const auto change = change_between(list_in(previous.get(), field), list);
+      append_change(change, list.size(), line_, append);
     } else {
       append(value);
     }

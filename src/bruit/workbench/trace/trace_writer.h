@@ -1,6 +1,6 @@
 // TraceWriter: every event of a run as a line of JSON, for people and their tools.
 //
-//     {"at":0,"event":"start","version":2,"workload":"broadcast","nodes":["n0",...],"options":{...}}
+//     {"at":0,"event":"start","version":2,"workload":"broadcast","nodes":[...],"options":{...}}
 //     {"at":0,"event":"load"}
 //     {"at":0,"event":"operation","type":"invoke","process":0,"f":"broadcast","value":0}
 //     {"at":0,"event":"sent","id":22,"from":"c10","to":"n0","body":{"type":"broadcast",...}}

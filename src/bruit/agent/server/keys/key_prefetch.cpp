@@ -25,7 +25,8 @@ void prefetch_keys(const mesh::Mesh& mesh, mesh::Space database, RequestParser& 
          parser.parse(input, {}) == RequestParser::Status::complete) {
     const Arguments arguments = parser.arguments();
     const Command* const command = arguments.size() < 2 ? nullptr : find_command(arguments);
-    if (command == nullptr || command->keys.first != 1 || !is_prefetched(*command, only_reads)) break;
+    if (command == nullptr || command->keys.first != 1 || !is_prefetched(*command, only_reads))
+      break;
     keys[count++] = arguments[1];
     input.remove_prefix(parser.size());
     parser.reset();

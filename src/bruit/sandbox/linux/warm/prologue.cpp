@@ -74,8 +74,8 @@ std::string settings_of(const Tracee& tracee) {
   return text;
 }
 
-std::string timeless_key_of(const Machine& machine, const Thread& thread,
-                            const std::map<int, std::string>& descriptors) {
+std::string key_of(const Machine& machine, const Thread& thread,
+                   const std::map<int, std::string>& descriptors) {
   const Tracee& tracee = thread.tracee;
   RecordWriter key;
   for (const char* const name : {"cmdline", "environ", "auxv", "limits", "personality"}) {
@@ -88,6 +88,7 @@ std::string timeless_key_of(const Machine& machine, const Thread& thread,
     key.put_text(state);
   }
   const ClockPages::Data& clock = machine.clock.data();
+  key.put(std::array{clock.monotonic, clock.wall_offset});
   key.put(std::array{clock.reads_left, clock.fast_reads_left});
   const PretendedUser& user = thread.process->user;
   key.put(std::array{user.users, user.groups});
@@ -132,9 +133,7 @@ Prologue::Prologue(Machine& machine, Thread& thread)
     : machine_(&machine),
       thread_(&thread),
       inherited_(descriptors_of(thread.tracee)),
-      timeless_key_(timeless_key_of(machine, thread, inherited_)),
-      key_(timeless_key_ +
-           bytes_of(std::array{machine.clock.data().monotonic, machine.clock.data().wall_offset})),
+      key_(key_of(machine, thread, inherited_)),
       origin_{.ignored_signals = thread.tracee.proc_number("status", "SigIgn:", 16)},
       first_changes_(machine.changes) {}
 
@@ -148,19 +147,11 @@ std::optional<Prologue> Prologue::begin(Machine& machine, Thread& thread) {
   const bool has_standard_streams = prologue.inherited_.contains(STDIN_FILENO) &&
                                     prologue.inherited_.contains(STDOUT_FILENO) &&
                                     prologue.inherited_.contains(STDERR_FILENO);
-  if (!has_standard_streams || prologue.restore() || !prologue.is_worth_storing()) {
+  if (!has_standard_streams || prologue.restore() ||
+      !machine.neighbourhood.warm_starts->admits(prologue.key_)) {
     return std::nullopt;
   }
   return prologue;
-}
-
-// Many restarts have a time of their own. Their records would fill the file, which would then begin
-// anew and lose the useful ones too.
-bool Prologue::is_worth_storing() const {
-  const StartFile& file = *machine_->neighbourhood.warm_starts;
-  if (!file.has_noted(timeless_key_) || file.has_noted(key_)) return true;
-  file.note(key_);
-  return false;
 }
 
 bool Prologue::restore() {
@@ -328,10 +319,7 @@ bool Prologue::store() {
                              probes_, bound_probes_});
   thread_->tracee.enter_call();
   if (store_process(machine, *thread_, *regions, origin_, record)) {
-    const StartFile& file = *machine.neighbourhood.warm_starts;
-    file.add(key_, record);
-    file.note(key_);
-    file.note(timeless_key_);
+    machine.neighbourhood.warm_starts->add(key_, record);
   }
   return true;
 }

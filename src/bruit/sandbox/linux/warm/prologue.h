@@ -5,8 +5,7 @@
 // files which the test has not changed. It is a function of those files and of a key: the command,
 // the environment, the clock, the random generator, the ids and whatever else exec passes on. So
 // the tracer stores the process at the end of its prologue, and turns a later process with the same
-// key and the same files into a copy. Once it has stored a program, it stores that program at
-// another time only if the key recurs.
+// key and the same files into a copy.
 //
 // A prologue only watches, and lies within one turn of its thread. A run is therefore the same with
 // a warm start, without one, and without any prologue.
@@ -43,7 +42,6 @@ class Prologue {
   Prologue(Machine& machine, Thread& thread);
 
   bool restore();
-  bool is_worth_storing() const;
   bool includes_lookup(const Tracee& call, int index, bool follows_link);
   bool includes_descriptor(int descriptor, bool reads);
   bool includes_ipv6_probe(const Tracee& call);
@@ -53,7 +51,6 @@ class Prologue {
   Machine* machine_;
   Thread* thread_;
   std::map<int, std::string> inherited_;  // the descriptors at exec, with their state
-  std::string timeless_key_;                // all of the key but the clock
   std::string key_;
   ProcessOrigin origin_;
   PrologueInputs inputs_;

@@ -23,7 +23,8 @@ bool is_same_in_copy(const std::string& path) {
 constexpr const char* name_service_file = "/etc/nsswitch.conf";
 
 bool is_supplied_constant(const Machine& machine, const std::string& path) {
-  return path == name_service_file && (machine.view == nullptr || !machine.view->has_own_file(path));
+  return path == name_service_file &&
+         (machine.view == nullptr || !machine.view->has_own_file(path));
 }
 
 void put_listing(const std::string& directory, RecordWriter& version) {

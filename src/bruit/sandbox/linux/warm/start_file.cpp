@@ -7,16 +7,13 @@
 #include <cerrno>
 #include <functional>
 #include <stdexcept>
+#include <utility>
 
 namespace bruit::sandbox {
 namespace {
 
-// The size of the table of noted keys, which is a multiple of any size of a page.
+// The size of the table of hashes, which is a multiple of any size of a page.
 constexpr off_t first_record = off_t{256} << 10U;
-
-off_t place_of_note(std::size_t hash) {
-  return static_cast<off_t>(hash % (first_record / sizeof hash) * sizeof hash);
-}
 
 // The key and the record follow it.
 struct RecordHeader {
@@ -95,19 +92,19 @@ void StartFile::add(std::string_view key, const RecordWriter& record) const {
   }
 }
 
-// Notes need no lock, because a wrong answer only changes when a record is stored.
-void StartFile::note(std::string_view key) const {
-  const Descriptor file(::open(path_.c_str(), O_WRONLY | O_CLOEXEC));
+// Many restarts have a time of their own. Their records would fill the file, which would then begin
+// anew and lose the useful ones too. But a key that recurs would cost a further cold start, so the
+// rule applies only when room is scarce. A wrong answer does no harm, so this needs no lock.
+bool StartFile::admits(std::string_view key) const {
+  const Descriptor file(::open(path_.c_str(), O_RDWR | O_CLOEXEC));
+  if (std::cmp_less(::lseek(file.get(), 0, SEEK_END), size_max / 4 * 3)) return true;
   const std::size_t hash = std::hash<std::string_view>()(key);
-  write_all_at(file, {reinterpret_cast<const char*>(&hash), sizeof hash}, place_of_note(hash));
-}
-
-bool StartFile::has_noted(std::string_view key) const {
-  const Descriptor file(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
-  const std::size_t hash = std::hash<std::string_view>()(key);
+  const auto place = static_cast<off_t>(hash % (first_record / sizeof hash) * sizeof hash);
   std::size_t noted = 0;
-  return ::pread(file.get(), &noted, sizeof noted, place_of_note(hash)) == sizeof noted &&
-         noted == hash;
+  if (::pread(file.get(), &noted, sizeof noted, place) == sizeof noted && noted == hash)
+    return true;
+  write_all_at(file, {reinterpret_cast<const char*>(&hash), sizeof hash}, place);
+  return false;
 }
 
 }  // namespace bruit::sandbox

@@ -2,7 +2,7 @@
 //
 // The tests are separate processes of one build, and any of them may be killed at any time. A
 // record counts once its header is written. The records begin anew when the file is full. Before
-// them, the file has a table with the hashes of the keys that tests have noted.
+// them, the file has a table with the hashes of the keys that it has not admitted.
 #pragma once
 
 #include <cstddef>
@@ -75,10 +75,9 @@ class StartFile {
   std::optional<RecordReader> find(std::string_view key) const;
   // Errors are ignored, because the program can always start as usual.
   void add(std::string_view key, const RecordWriter& record) const;
-
-  // A later key may displace an earlier one.
-  void note(std::string_view key) const;
-  bool has_noted(std::string_view key) const;
+  // Whether a record with this key deserves the room. Once the file is nearly full, that holds only
+  // for a key that has been asked for before.
+  bool admits(std::string_view key) const;
 
  private:
   Descriptor open_locked(int operation) const;
