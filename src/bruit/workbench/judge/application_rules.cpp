@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <filesystem>
 #include <utility>
 
 #include "bruit/basics/excerpt.h"
@@ -491,8 +490,8 @@ ApplicationObservations observations_of(const ApplicationRecord& record) {
 
 Edn to_edn(const ApplicationRecord& record, const TestOptions& options) {
   EdnMap section;
-  const std::filesystem::path project = options.environment.application->directory;
-  section.set("project", excerpt(project.filename().string()));
+  const std::string& project = options.environment.application->directory;
+  section.set("project", excerpt(project.substr(project.rfind('/') + 1)));
   if (record.load) {
     section.set("setup-nanoseconds", observations_of(record).setup_length.count());
     section.set("load", edn_of_command_run(*record.load));
