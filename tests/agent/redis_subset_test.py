@@ -131,6 +131,14 @@ class Refusals(AgentTest):
 
 
 class Cluster(AgentTest):
+    def test_pipelined_counts_keep_their_order_and_the_selected_database(self):
+        a = self.agent()
+        client = a.client()
+        counts = [("PUBSUB", "NUMSUB", f"room{number}") for number in range(40)]
+        self.assertEqual(client.pipeline([*counts, ("SELECT", 1), ("SET", "k", "v")]),
+                         [*([words[2], 0] for words in counts), "+OK", "+OK"])
+        self.assertEqual((client.call("GET", "k"), a.call("GET", "k")), ("v", "$-1"))
+
     def test_subscriber_counts_cover_the_agents_that_answer(self):
         agents = a, b, c = self.cluster("abc")
         for agent, command in [*itertools.product(agents, ["SUBSCRIBE"]), (c, "SSUBSCRIBE"), (c, "PSUBSCRIBE")]:

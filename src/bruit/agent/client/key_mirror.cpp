@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
+#include <utility>
 #include <vector>
 
 #include "bruit/agent/client/reconnect.h"
@@ -84,12 +86,19 @@ void KeyMirror::take_push(Connection& connection) {
 
 // The old state stays until the new one is whole, so that no key seems deleted in between.
 void KeyMirror::take_state(Connection& connection) {
-  KeyMap state;
+  std::vector<std::pair<std::string, std::string>> pushed;
   for (auto push = receive_push(connection); push[0].text != "synced";
        push = receive_push(connection)) {
     if (push[0].text == "del") fail_unexpected_reply();
-    if (push[0].text == "reset") state.clear();
-    if (push[0].text == "set") state[std::move(push[1].text)] = std::move(push[2].text);
+    if (push[0].text == "reset") pushed.clear();
+    if (push[0].text == "set")
+      pushed.emplace_back(std::move(push[1].text), std::move(push[2].text));
+  }
+  // A large map is much faster to fill in order. The last value of a key counts.
+  std::ranges::stable_sort(pushed, {}, &decltype(pushed)::value_type::first);
+  KeyMap state;
+  for (auto& [key, value] : pushed) {
+    state.insert_or_assign(state.end(), std::move(key), std::move(value));
   }
   for (const auto& [key, value] : state) {
     const auto held = keys_.extract(key);

@@ -49,7 +49,8 @@ class Execution : public std::enable_shared_from_this<Execution> {
          .streams = queue_.streams(),
          .cost = std::max(queue_.bytes(), pending_cost(batch)) + reply_bytes,
          .held_bytes = reply_bytes});
-    state.is_executing = !queue_.may_overlap();
+    may_overlap_ = may_overlap_ || (form_ == Form::single_reply && is_count(staged_.front()));
+    state.is_executing = !may_overlap_;
     for (std::size_t index = 0; index < staged_.size(); ++index) count_subscribers(index);
     if (is_behind_others && queue_.reads_keys() && !queue_.writes_keys()) await_keys();
     if (!batch.empty()) commit(batch);
@@ -177,7 +178,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
       server_.command_counts().count_refusal(command_named("exec"), write_error(result_));
       session_->reply().error(batch_error(result_));
     }
-    if (queue_.may_overlap()) state.database = latest_database;
+    if (may_overlap_) state.database = latest_database;
     state.is_executing = false;
     state.visible_end = mesh::Cursor::now();
   }
@@ -191,7 +192,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
 
   void reply_to_all(mesh::Cursor end) {
     // Values that have arrived go to the present subscriptions, and not into the array.
-    if (!queue_.may_overlap()) {
+    if (!may_overlap_) {
       server_.channels().bring_up_to_date(*session_, TurnClock::time_point::max());
     }
     if (form_ == Form::array) session_->reply().array(requests_.size());
@@ -216,8 +217,9 @@ class Execution : public std::enable_shared_from_this<Execution> {
   std::vector<std::string_view> views_;
   std::vector<CommandQueue::Request> requests_;
   Form form_;
-  mesh::Space database_;           // at EXEC
-  std::vector<Staged> staged_;     // of each request
+  bool may_overlap_ = queue_.may_overlap();  // The client's later requests run before the reply.
+  mesh::Space database_;                     // at EXEC
+  std::vector<Staged> staged_;               // of each request
   PendingReply* reply_ = nullptr;  // in the session's queue, for as long as it awaits a result
   mesh::PublishResult result_;
 };
