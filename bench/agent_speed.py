@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures throughput and memory, for each system in turn. Needs root. See docs/benchmarks.md.
+"""Measures throughput and memory, for each system in turn. Needs root. See bench/README.md.
 
 Several connections publish on node 0, and all three nodes subscribe. A value counts when every subscriber has it. The
 publishers stay at most a window ahead of the slowest subscriber, so that no system gains speed by dropping values. A

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Virtual time beside real time: see docs/benchmarks.md. Languages that are not installed are left out.
+"""Virtual time beside real time: see bench/README.md. Languages that are not installed are left out.
 
     bench/virtual_time.py BRUIT repeat        challenge 3c in each language: one seed ten times, half of them beside
                                               busy cores, and three other seeds. Exits with 1 unless only the seed
