@@ -54,7 +54,8 @@ TEST_F(HistoryColumns, HoldEveryWorkloadAcrossTheReadersBuffer) {
        {"golden/3d", "golden-txn/lin-kv-local", "golden-txn/txn-list-append-stale"}) {
     const std::string path = test_data("workbench/") + run + "/history.edn.gz";
     std::ostringstream columns;
-    write_history_txt(columns, read_history_file(path));
+    // Jepsen prints a long read in full, as bruit does with any value that is not an ElementList.
+    write_history_txt(columns, read_history_file(path, nullptr, {.reads_elements = false}));
     const Judgement expected = judge_history_file(path, {});
     const Judgement found = judge(columns.str());
     EXPECT_EQ(*found.results.at("stats"), *expected.results.at("stats")) << run;
