@@ -18,6 +18,7 @@ file(GLOB rooms CONFIGURE_DEPENDS
 file(GLOB_RECURSE invariants CONFIGURE_DEPENDS "${source}/simulator/invariants/*.cpp")
 list(FILTER rooms EXCLUDE REGEX
   "/(library_host|file_hashes|lines|parallel|store|run_settings|compressed_input|txn_.*|trace_detection|trace_reader|trace_writer|body_writer|packet_printer|timed_log|headline|stale_cause|record_file|sandbox_request|input_file|suggestion)\\.cpp$")
+list(FILTER rooms EXCLUDE REGEX "/judge/(application_.*|segment_.*|service_rules|fault_story|disk_events)\\.cpp$")
 add_executable(bruit ${core} ${rooms} ${invariants}
   module.cpp members.cpp workloads.cpp boost_json.cpp "${source}/simulator/members/cluster_options.cpp"
   "${source}/maelstrom/numbers/decimal.cpp" "${source}/maelstrom/errors.cpp" "${source}/maelstrom/json.cpp"

@@ -10,6 +10,7 @@
 #include "bruit/checkers/set/set_reasons.h"
 #include "bruit/checkers/table.h"
 #include "bruit/core/check.h"
+#include "bruit/workbench/judge/application_rules.h"
 #include "bruit/workbench/workloads/broadcast.h"
 
 namespace bruit::workbench {
@@ -46,6 +47,11 @@ std::string describe(const BoundedRead&, const History&) {
 }
 
 CheckResult kafka::check_past_exceptions(const History&) {
+  BRUIT_CHECK(false);
+  return {};
+}
+
+Verdict judge_application(const Evidence&, const Policy&, std::optional<Verdict::Finding>) {
   BRUIT_CHECK(false);
   return {};
 }
