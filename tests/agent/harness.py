@@ -81,10 +81,12 @@ class Client:
 
     def __init__(self, address):
         self.socket = socket.socket(socket.AF_INET if isinstance(address, tuple) else socket.AF_UNIX)
-        self.socket.settimeout(PATIENCE)
+        # With a timeout, a Unix socket would fail at a full backlog, instead of waiting for room.
+        self.socket.settimeout(PATIENCE if isinstance(address, tuple) else None)
         self.file = self.socket.makefile("rb")
         try:
             self.socket.connect(address if isinstance(address, tuple) else str(address))
+            self.socket.settimeout(PATIENCE)
         except OSError:
             self.close()
             raise
