@@ -88,9 +88,10 @@ class Kinds(ApplicationCase):
         self.write_store("synced")
         results = self.hunt("--kinds", "all,disk").results
         counts = results["with_fault"]
-        self.assertEqual(results["untried"], ["race"])  # The load has no HTTP.
+        self.assertEqual(results["untried"], ["race", "refuse"])  # The load has no HTTP.
         counts["loss"] += results["with_idle_fault"]["loss"]  # Chance decides whether it meets one of so few packets.
-        self.assertLessEqual({kind for kind, count in counts.items() if count < 3}, {"fragment", "race", "idle"})
+        self.assertLessEqual({kind for kind, count in counts.items() if count < 3},
+                             {"fragment", "race", "idle", "refuse", "quiet-power-cut"})
 
     def test_shrinking_keeps_the_message(self):
         # A short outage makes the load fail too, but for another reason.

@@ -54,7 +54,7 @@ class Setup(StageCase):
         steps = {"setup": f"{SMALL} list store", "check": f"{SMALL} list store"}
         self.write({"store": f"{migrate}; {SMALL} store"}, **steps)
         results = self.find("--kinds", "kill", aim="kill setup store")
-        self.assertRegex(results["why"], r"(?s)does not start.*store was killed during `setup`.*setup-faults = false")
+        self.assertRegex(results["why"], r"(?s)store was killed during `setup`.*does not start.*setup-faults = false")
         self.assertIn("during `setup`", self.explain(results["run"]))
         self.bruit("replay", results["finding"], status=1)
         self.write({"store": f"{migrate.replace('mkdir', 'mkdir -p')}; {SMALL} store"}, **steps)
@@ -90,7 +90,7 @@ class Again(StageCase):
 class Summary(StageCase):
     def test_a_clean_search_names_its_stages_and_the_other_kinds(self):
         self.write_store("synced")
-        said = self.hunt("--tests", 10).said
+        said = self.hunt("--tests", 15).said
         self.assertRegex(said, r"The load failed in \d+ tests, as it may under faults.*\n  \d+ times?: ")
         self.assertRegex(said,
                          r"ended within its first round.*\nFinished: the long outages \(\d tests\).*\n"

@@ -299,9 +299,8 @@ TEST_P(TxnTruthSlow, TheCompleteSearchAddsOnlyTrueAnomalies) {
                                      : check_rw_register(as_checked, models, CycleSearch::complete);
       const TxnResult original = check(as_checked, question.model);
       if (complete.validity != original.validity) {
-        // Real time also orders the values of registers, which reveals further anomalies.
-        ASSERT_TRUE(values == Values::registers && complete.validity == Validity::invalid)
-            << to_text(history);
+        // Real time orders the values of registers, and a transaction orders its own appends.
+        ASSERT_EQ(complete.validity, Validity::invalid) << to_text(history);
         ASSERT_NE(question.truth(history), std::optional(true)) << to_text(history);
       }
       ASSERT_TRUE(complete.findings.limits.empty()) << to_text(history);

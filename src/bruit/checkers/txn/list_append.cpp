@@ -46,11 +46,11 @@ std::optional<Unjudgeable> find_other_mops(const TxnHistory& history) {
       first + " is neither a read nor an append; check the workload (-w)"};
 }
 
-// Two appends of one transaction that the list has in the opposite order. No cycle shows that,
-// because a transaction does not depend on itself.
+// An append that the list has before, or without, an earlier one of its transaction. No cycle shows
+// that, because a transaction does not depend on itself. An unread append has a slot behind all.
 void find_reversed_appends(const ListRecords& records, std::uint32_t key, const VersionOrder& order,
                            Findings& findings) {
-  const ListAppend* previous = nullptr;  // the last one that the list has
+  const ListAppend* previous = nullptr;
   for (const ListAppend& append : records.appends(key)) {
     const std::uint32_t slot = order.slots.find(append.element);
     if (!append.is_possible() || slot == ElementIndex::none) continue;
