@@ -16,6 +16,7 @@ def open_browser(width=1440, height=900, dark=False):
         "--no-sandbox",  # needed as root, and in containers
         "--disable-gpu",
         "--disable-dev-shm-usage",
+        "--disable-ipc-flooding-protection",  # A test can change the address faster than any user.
         # A page under test is all that it should load.
         "--no-first-run",
         "--disable-background-networking",

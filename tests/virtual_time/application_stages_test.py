@@ -93,8 +93,8 @@ class Summary(StageCase):
         said = self.hunt("--tests", 15).said
         self.assertRegex(said, r"The load failed in \d+ tests, as it may under faults.*\n  \d+ times?: ")
         self.assertRegex(said,
-                         r"ended within its first round.*\nFinished: the long outages \(\d tests\).*\n"
-                         r"Not finished: the races \(\d of \d\), the targeted faults \(\d of \d+\).* and the "
+                         r"ended within its first round.*\nFinished: the races \(\d tests\).*\n"
+                         r"Not finished: the long outages \(\d of \d\), the targeted faults \(\d of \d+\).* and the "
                          r"second faults \(0 of up to \d+\)\.\n.*\nNot selected by --kinds: loss, .*power-cut")
 
     def test_the_summary_says_so_if_it_counts_a_test_twice(self):

@@ -301,7 +301,12 @@ TEST_P(TxnTruthSlow, TheCompleteSearchAddsOnlyTrueAnomalies) {
       if (complete.validity != original.validity) {
         // Real time orders the values of registers, and a transaction orders its own appends.
         ASSERT_EQ(complete.validity, Validity::invalid) << to_text(history);
-        ASSERT_NE(question.truth(history), std::optional(true)) << to_text(history);
+        ASSERT_TRUE(values == Values::registers || turns_own_appends_round(history))
+            << to_text(history);
+        // The naive read committed orders only the appends of different transactions.
+        if (values == Values::registers || question.model != Model::read_committed) {
+          ASSERT_NE(question.truth(history), std::optional(true)) << to_text(history);
+        }
       }
       ASSERT_TRUE(complete.findings.limits.empty()) << to_text(history);
     }

@@ -46,14 +46,14 @@ std::optional<Unjudgeable> find_other_mops(const TxnHistory& history) {
       first + " is neither a read nor an append; check the workload (-w)"};
 }
 
-// An append that the list has before, or without, an earlier one of its transaction. No cycle shows
-// that, because a transaction does not depend on itself. An unread append has a slot behind all.
+// Two appends of one transaction that the list has in the opposite order. No cycle shows that,
+// because a transaction does not depend on itself.
 void find_reversed_appends(const ListRecords& records, std::uint32_t key, const VersionOrder& order,
                            Findings& findings) {
-  const ListAppend* previous = nullptr;
+  const ListAppend* previous = nullptr;  // the last one that the list has
   for (const ListAppend& append : records.appends(key)) {
     const std::uint32_t slot = order.slots.find(append.element);
-    if (!append.is_possible() || slot == ElementIndex::none) continue;
+    if (!append.is_possible() || slot > order.versions.size()) continue;
     if (previous != nullptr && previous->op == append.op &&
         slot < order.slots.find(previous->element)) {
       findings.cyclic_versions.push_back({records.keys().key(key), {previous->element, append.element}});
