@@ -1,4 +1,5 @@
-"""Searches for the races and other bugs of nodes/racy_app.py, and in correct applications that look as if they had one."""
+"""Searches for the races and other bugs of nodes/racy_app.py, and in correct applications that look as if they had
+one."""
 import os
 import shlex
 

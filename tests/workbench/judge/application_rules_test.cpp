@@ -129,7 +129,9 @@ TEST(ApplicationSteps, AReplyOnItsWayHasAnswered) {
 TEST(ApplicationSteps, ASeriesOfOutagesIsToldOnce) {
   Judged test;
   for (const std::string second : {"2", "4", "6"}) {
-    test.faults += second + "s kill db\n" + second + "s load\n" + second + ".5s restart db\n";
+    for (const char* const line : {"s kill db\n", "s load\n", ".5s restart db\n"}) {
+      test.faults.append(second).append(line);
+    }
     test.record.further_loads.push_back(failed(3s, "refused"));
   }
   test.fail_check("the pool is empty");

@@ -112,6 +112,12 @@ std::string describe_disk_state(const DiskState& state) {
   return state.failing ? "failed its syncs" : "was slow";
 }
 
+// What the peers of a host notice of a fault after the load.
+std::string_view describe_silence(const Fault& fault, const Application& application) {
+  const bool is_silent = is_power_cut(fault) && !application.is_command();
+  return is_silent ? " Its connections ended without a FIN or a reset." : "";
+}
+
 }  // namespace
 
 FaultStory::FaultStory(const TestOptions& options)
@@ -319,9 +325,7 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
     entry.moment += " " + call->what;
   } else if (record.load && at >= record.load->ended && !record.load->was_crashed) {
     entry.moment += " when the load had ended";
-    if (is_power_cut(fault) && !options_.environment.application->is_command()) {
-      entry.detail += " Its connections ended without a FIN or a reset.";
-    }
+    entry.detail += describe_silence(fault, *options_.environment.application);
   } else if (has_next && is_one_of<Kill>(fault) && !std::get<Kill>(fault).is_stop &&
              is_own(*next) && next->at == time) {
     add_packet("while it sent", *next);

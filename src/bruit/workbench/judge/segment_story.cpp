@@ -17,8 +17,7 @@ namespace bruit::workbench {
 namespace {
 
 std::string reply_in_words(const LoadRequest& request) {
-  const std::string reply =
-      request.status == 0 ? "no reply" : fmt::format("status {}", request.status);
+  std::string reply = request.status == 0 ? "no reply" : fmt::format("status {}", request.status);
   if (request.first_status == 0) return reply;
   return fmt::format("status {} and, when bruit sent it again, {}", request.first_status, reply);
 }

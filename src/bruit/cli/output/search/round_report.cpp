@@ -102,6 +102,7 @@ std::string describe_reach(const RoundProgress& rounds) {
 std::string describe_unraced(const RoundProgress& rounds) {
   const auto& [too_large, kinds, pairs, dependent_pairs] = rounds.unraced;
   std::vector<std::string> parts;
+  parts.reserve(too_large.size());
   for (const std::string& label : too_large) {
     parts.push_back(fmt::format("\"{}\" (above {} MiB)", label, workbench::raced_bytes_max >> 20U));
   }
