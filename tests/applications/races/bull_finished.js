@@ -1,7 +1,8 @@
 const { setTimeout: sleep } = require("timers/promises");
 const { isFixed, log, serve } = require("./serve");
 
-const queue = new (require("bull"))("q", { redis: { host: "redis" } }).on("error", log);
+// Without early probes, the worker would wait for two hours on a connection that a power cut has ended.
+const queue = new (require("bull"))("q", { redis: { host: "redis", keepAlive: 10000 } }).on("error", log);
 queue.process((job) => sleep(20, 2 * job.data.n));
 serve(async (method, n) => {
   if (method === "GET") return queue.count();
