@@ -8,7 +8,7 @@
 #include <thread>
 #include <vector>
 
-#include "bruit/core/coverage_marks.h"
+#include "bruit/core/coverage/coverage_marks.h"
 
 namespace bruit::core::coverage_mark_test {
 namespace {

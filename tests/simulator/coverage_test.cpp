@@ -1,6 +1,6 @@
 // Every rule that has a mark is tried by the explorer and by schedules: what they never reach is
 // not tested by them, or is never needed.
-#include "bruit/core/coverage_marks.h"
+#include "bruit/core/coverage/coverage_marks.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

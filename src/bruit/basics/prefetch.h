@@ -9,22 +9,19 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "bruit/core/prefetch.h"
+
 namespace bruit::workbench {
 
 enum class PrefetchStep : std::uint8_t { far, near };
 
 inline void prefetch(const void* memory, std::size_t bytes) {
-#if defined(__GNUC__)
   constexpr std::size_t cache_line = 64;
   const char* begin = static_cast<const char*>(memory);
   for (std::size_t offset = 0; offset < bytes; offset += cache_line) {
-    __builtin_prefetch(begin + offset);
+    core::prefetch_line(begin + offset);
   }
-  __builtin_prefetch(begin + bytes - 1);
-#else
-  static_cast<void>(memory);
-  static_cast<void>(bytes);
-#endif
+  core::prefetch_line(begin + bytes - 1);
 }
 
 }  // namespace bruit::workbench

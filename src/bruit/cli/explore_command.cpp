@@ -32,7 +32,7 @@
 #include "bruit/cli/output/explore_report.h"
 #include "bruit/cli/output/output_file.h"
 #include "bruit/cli/output/verdict_text.h"
-#include "bruit/core/coverage_marks.h"
+#include "bruit/core/coverage/coverage_marks.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/flag_parsers/duration_option.h"

@@ -3,6 +3,8 @@
 #include <bit>
 #include <utility>
 
+#include "bruit/core/prefetch.h"
+
 namespace bruit::core {
 namespace {
 
@@ -69,7 +71,7 @@ void ValueSet::grow() {
   for (std::size_t old_slot = 0; old_slot < old_capacity; ++old_slot) {
     // Each hash is in its value's block, which is rarely in the cache.
     if (old_slot + prefetch_distance < old_capacity) {
-      __builtin_prefetch(old_slots[old_slot + prefetch_distance].block_);
+      prefetch_line(old_slots[old_slot + prefetch_distance].block_);
     }
     if (old_slots[old_slot].block_ == nullptr) continue;
     std::size_t slot = home_of(old_slots[old_slot]);  // the values differ, so none is compared

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "bruit/core/keys/prefetch.h"
+#include "bruit/core/prefetch.h"
 #include "bruit/mesh/member_clock.h"
 #include "bruit/mesh/stored_value.h"
 
@@ -262,11 +262,11 @@ void TopicFeed::prefetch(const Place& place, std::size_t count, bool is_reversed
   if (is_reversed) first = end - count;
   end = first + count;
   for (std::size_t index = first; index < end; ++index) {
-    core::keys::prefetch_line(&feed_.at(positions[index]));
+    core::prefetch_line(&feed_.at(positions[index]));
   }
   for (std::size_t index = first; index < end; ++index) {
     const core::Entry* const entry = feed_.at(positions[index]).entry();
-    if (entry != nullptr) core::keys::prefetch_line(entry->value.bytes().data());
+    if (entry != nullptr) core::prefetch_line(entry->value.bytes().data());
   }
 }
 

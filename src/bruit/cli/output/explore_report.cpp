@@ -10,7 +10,7 @@
 #include "bruit/basics/figures.h"
 #include "bruit/basics/phrases.h"
 #include "bruit/cli/output/simulation_report.h"
-#include "bruit/core/coverage_marks.h"
+#include "bruit/core/coverage/coverage_marks.h"
 #include "bruit/core/duration.h"
 #include "bruit/terminal/table.h"
 #include "bruit/workbench/faults/scenario_text.h"

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "bruit/core/check.h"
-#include "bruit/core/keys/prefetch.h"
+#include "bruit/core/prefetch.h"
 
 namespace bruit::core::keys {
 namespace {

@@ -1,7 +1,7 @@
 // A hint that memory will soon be read.
 #pragma once
 
-namespace bruit::core::keys {
+namespace bruit::core {
 
 // GCC removes the calls of a function that only prefetches, because it sees no effect in them. The
 // empty statement counts as one.
@@ -10,4 +10,4 @@ inline void prefetch_line(const void* address) {
   asm volatile("");
 }
 
-}  // namespace bruit::core::keys
+}  // namespace bruit::core

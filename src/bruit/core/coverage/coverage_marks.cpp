@@ -1,4 +1,4 @@
-#include "bruit/core/coverage_marks.h"
+#include "bruit/core/coverage/coverage_marks.h"
 
 #include <algorithm>
 
