@@ -121,6 +121,25 @@ TEST_F(RestartTest, AWatchWithoutTheStateBeginsWithTheChangesThatNoWatchWasSent)
   EXPECT_THAT(recent_events(), IsEmpty());
 }
 
+TEST_F(RestartTest, EachWatchRecallsTheChangesOfItsPrefixAndSpaceUpToItsBeginning) {
+  start();
+  const auto recalled = [&] {
+    Lines lines;
+    const auto add = [&](const KeyEvent& event) {
+      lines.add(event.kind == KeyEvent::Kind::synced ? "synced" : event.entry.key);
+    };
+    const Subscription subscription =
+        member->watch(add, {.skips_state = true, .prefix = "b", .recent = RecentChanges::only});
+    EXPECT_TRUE(eventually([&] { return lines.count("synced") > 0; }));
+    return lines.all();
+  };
+  for (const char* name : {"c", "b3", "a"}) ASSERT_TRUE(member->set(name, "1"));
+  EXPECT_THAT(recalled(), ElementsAre("b3", "synced"));
+  for (const char* name : {"b3", "b1"}) ASSERT_TRUE(member->set(name, "2"));
+  ASSERT_TRUE(member->set("b2", "2", std::nullopt, 1));
+  EXPECT_THAT(recalled(), ElementsAre("b1", "b3", "synced"));
+}
+
 TEST_F(RestartTest, AWatchBeginsWithTheStateAfterACrash) {
   start();
   const std::filesystem::path record = directory / "a/member.restart";

@@ -29,9 +29,17 @@ KeyWatch::KeyWatch(const core::Member& member, ChangeQueue& queue, RecentKeys& r
     phase_ = Phase::starting;
     return;
   }
-  const std::string prefix = RecentKeys::name_of(options_.space, options_.prefix);
-  recall_ = Recall{recent.changes(), recent.changes()->lower_bound(prefix), prefix,
+  const auto changes = recent.sorted_changes();
+  recall_ = Recall{changes, changes->lower_bound({options_.space, options_.prefix}),
                    recent.latest_number(), recent.has_gap()};
+}
+
+const RecentKeys::Change* KeyWatch::take_recalled() {
+  if (!recall_ || recall_->next == recall_->changes->end()) return nullptr;
+  const RecentKeys::Change* const change = recall_->next->second;
+  if (change->space != options_.space || !change->key.starts_with(options_.prefix)) return nullptr;
+  ++recall_->next;
+  return change;
 }
 
 bool KeyWatch::selects(const core::keys::PackedRow& row) const {
@@ -137,15 +145,15 @@ void KeyWatch::recall_next(const OnKeyEvent& on_event) {
     recent_.note_gap_sent();
     return on_event({KeyEvent::Kind::reset});
   }
-  for (std::size_t skipped = 0; !recall_->is_at_end(); ++skipped) {
-    if (skipped == skipped_rows_max) return;
-    const auto& [name, change] = *recall_->next++;
-    const std::string_view key = RecentKeys::key_of(name);
-    if (change.number > recall_->latest_number || (options_.filter && !options_.filter(key))) {
+  std::size_t skipped = 0;
+  while (const RecentKeys::Change* const change = take_recalled()) {
+    const std::string_view key = change->key;
+    if (change->number > recall_->latest_number || (options_.filter && !options_.filter(key))) {
+      if (++skipped == skipped_rows_max) return;
       continue;
     }
     note_sent(key);
-    if (!pass_value(key, on_event)) pass_removal(key, change.is_expiry, on_event);
+    if (!pass_value(key, on_event)) pass_removal(key, change->is_expiry, on_event);
     return;
   }
   recall_.reset();
@@ -166,9 +174,8 @@ void KeyWatch::note_owed(const KeyEvent& event) {
 
 void KeyWatch::note_rest_owed() {
   if (phase_ != Phase::following || (recall_ && recall_->has_gap)) recent_.note_gap();
-  for (; recall_ && !recall_->is_at_end(); ++recall_->next) {
-    const auto& [name, change] = *recall_->next;
-    recent_.note_owed(options_.space, RecentKeys::key_of(name), change.is_expiry);
+  while (const RecentKeys::Change* const change = take_recalled()) {
+    recent_.note_owed(options_.space, change->key, change->is_expiry);
   }
   for (const auto& [key, is_expiry] : known_) recent_.note_owed(options_.space, key, is_expiry);
 }

@@ -60,16 +60,15 @@ class KeyWatch {
 
   // The place of the watch in the changes that precede it.
   struct Recall {
-    std::shared_ptr<const RecentKeys::Changes> changes;
-    RecentKeys::Changes::const_iterator next;
-    std::string prefix;           // of the names that the watch selects
+    std::shared_ptr<const RecentKeys::Changes::Sorted> changes;
+    RecentKeys::Changes::Sorted::const_iterator next;
     std::uint64_t latest_number;  // Later changes reach the watch in the usual way.
     bool has_gap;                 // that it has yet to report
-
-    bool is_at_end() const { return next == changes->end() || !next->first.starts_with(prefix); }
   };
 
   bool is_recall_only() const { return skips_state() && options_.recent == RecentChanges::only; }
+  // Returns null after the last change that has the watch's prefix.
+  const RecentKeys::Change* take_recalled();
   bool selects(const core::keys::PackedRow& row) const;
   bool has_passed(const core::keys::PackedRow& row) const;
   void list_next(const OnKeyEvent& on_event);

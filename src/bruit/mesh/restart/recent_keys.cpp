@@ -12,10 +12,6 @@ constexpr std::size_t recent_key_overhead = 128;
 
 }  // namespace
 
-std::string RecentKeys::name_of(Space space, std::string_view key) {
-  return std::string(1, static_cast<char>(space)).append(key);
-}
-
 void RecentKeys::close() {
   *this = RecentKeys(false);
   is_modified_ = true;
@@ -23,32 +19,47 @@ void RecentKeys::close() {
 
 RecentKeys::Change* RecentKeys::find_or_add(Space space, std::string_view key, bool is_expiry) {
   is_modified_ = true;
-  std::string name = name_of(space, key);
-  const auto next = changes_->lower_bound(name);
-  if (next != changes_->end() && next->first == name) return &next->second;
+  core::keys::Name name = core::keys::Name::of(space, key);
+  if (const auto found = by_name_.find(name); found != by_name_.end()) return found->second;
   if (bytes_ + key.size() + recent_key_overhead > recent_key_bytes_max) {
     note_gap();
     return nullptr;
   }
   bytes_ += key.size() + recent_key_overhead;
-  return &changes_->emplace_hint(next, std::move(name), Change{.is_expiry = is_expiry})->second;
+  Change& change = changes_->all.emplace_back(
+      Change{.key = std::string(key), .space = space, .is_expiry = is_expiry});
+  name.key = change.key;
+  by_name_.emplace(name, &change);
+  return &change;
 }
 
 void RecentKeys::note_change(Space space, std::string_view key, bool is_expiry) {
-  if (!is_open_) return;
-  if (Change* change = find_or_add(space, key, is_expiry)) *change = {++latest_number_, is_expiry};
+  Change* const change = is_open_ ? find_or_add(space, key, is_expiry) : nullptr;
+  if (change == nullptr) return;
+  change->number = ++latest_number_;
+  change->is_expiry = is_expiry;
+  change->sending = core::Sending::not_sent;
 }
 
 void RecentKeys::note_sent(Space space, std::string_view key) {
   if (!is_open_) return;
-  const auto found = changes_->find(name_of(space, key));
-  if (found == changes_->end()) return;
-  found->second.sending = std::max(found->second.sending, core::Sending::sent);
+  const auto found = by_name_.find(core::keys::Name::of(space, key));
+  if (found == by_name_.end()) return;
+  found->second->sending = std::max(found->second->sending, core::Sending::sent);
   is_modified_ = true;
 }
 
 void RecentKeys::note_owed(Space space, std::string_view key, bool is_expiry) {
   if (Change* change = find_or_add(space, key, is_expiry)) change->sending = core::Sending::owed;
+}
+
+std::shared_ptr<const RecentKeys::Changes::Sorted> RecentKeys::sorted_changes() {
+  auto& [all, sorted] = *changes_;
+  while (sorted.size() < all.size()) {
+    const Change& change = all[sorted.size()];
+    sorted.try_emplace({change.space, change.key}, &change);
+  }
+  return {changes_, &sorted};
 }
 
 void RecentKeys::note_gap() {
@@ -58,10 +69,9 @@ void RecentKeys::note_gap() {
 
 void RecentKeys::add_due_to(RestartRecord& record) const {
   record.lacks_keys = is_gap_due_;
-  for (const auto& [name, change] : *changes_) {
+  for (const Change& change : changes_->all) {
     if (change.sending == core::Sending::sent) continue;
-    record.keys.push_back(
-        {static_cast<Space>(name.front()), std::string(key_of(name)), change.is_expiry});
+    record.keys.push_back({change.space, change.key, change.is_expiry});
   }
 }
 

@@ -2,8 +2,10 @@
 // watches that begin in it. At a stop it also collects the changes that watches are still owed.
 #pragma once
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <string>
@@ -11,6 +13,7 @@
 #include <utility>
 
 #include "bruit/core/feed/restart_window.h"
+#include "bruit/core/keys/row.h"
 #include "bruit/mesh/restart/restart_record.h"
 
 namespace bruit::mesh::detail {
@@ -19,15 +22,19 @@ class RecentKeys {
  public:
   // The latest change of a key.
   struct Change {
+    std::string key;
     std::uint64_t number = 0;  // at most latest_number()
+    Space space = 0;
     bool is_expiry = false;
     core::Sending sending = core::Sending::not_sent;
   };
-  // By name_of(). No entry is ever erased, so iterators stay valid.
-  using Changes = std::map<std::string, Change>;
+  // No entry is ever erased, so iterators and views stay valid.
+  struct Changes {
+    using Sorted = std::map<std::pair<Space, std::string_view>, const Change*>;
 
-  static std::string name_of(Space space, std::string_view key);
-  static std::string_view key_of(std::string_view name) { return name.substr(1); }
+    std::deque<Change> all;
+    Sorted sorted;  // the first ones of `all`
+  };
 
   explicit RecentKeys(bool is_open) : is_open_(is_open) {}
 
@@ -45,7 +52,8 @@ class RecentKeys {
   void note_gap();
   void note_gap_sent() { is_gap_due_ = false; }
 
-  std::shared_ptr<const Changes> changes() const { return changes_; }
+  // Sorting costs more than half of a write, so only a watch that begins asks for it.
+  std::shared_ptr<const Changes::Sorted> sorted_changes();
   std::uint64_t latest_number() const { return latest_number_; }
   // About the memory of the changes.
   std::size_t bytes() const { return bytes_; }
@@ -56,11 +64,16 @@ class RecentKeys {
   bool take_is_modified() { return std::exchange(is_modified_, false); }
 
  private:
+  struct HashOfName {
+    std::size_t operator()(const core::keys::Name& name) const { return name.hash; }
+  };
+
   // Returns null, and notes a gap, if the key does not fit.
   Change* find_or_add(Space space, std::string_view key, bool is_expiry);
 
   std::shared_ptr<Changes> changes_ = std::make_shared<Changes>();  // not null
-  std::size_t bytes_ = 0;                                           // at most its limit
+  boost::unordered_flat_map<core::keys::Name, Change*, HashOfName> by_name_;
+  std::size_t bytes_ = 0;  // at most its limit
   std::uint64_t latest_number_ = 0;
   bool is_open_;
   bool has_gap_ = false;
