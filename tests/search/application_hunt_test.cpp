@@ -159,6 +159,21 @@ TEST_F(ApplicationHunt, ARoundRunsWhatItHasPlannedHoweverManyTestsRunAtOnce) {
   EXPECT_EQ(aims(), alone);
 }
 
+TEST_F(ApplicationHunt, EachKindOfReplyHasAnOutageAndADelayBeforeOtherPacketsHaveAFault) {
+  kinds = {FaultKind::kill, FaultKind::stop, FaultKind::pause, FaultKind::partition};
+  std::vector<std::string> struck;
+  for (const std::string& aim : aims()) {
+    if (aim.find(" packet ") == std::string::npos) continue;
+    const bool is_outage = aim.starts_with("kill") || aim.starts_with("stop");
+    struck.push_back((is_outage ? "down" : "delay") + aim.substr(aim.rfind(' ')) +
+                     (aim.find(" to ") == std::string::npos ? "" : " reply"));
+  }
+  struck.resize(6);
+  EXPECT_THAT(struck, testing::UnorderedElementsAre("down INSERT reply", "delay INSERT reply",
+                                                    "down COMMIT reply", "delay COMMIT reply",
+                                                    "down POST reply", "delay POST reply"));
+}
+
 TEST_F(ApplicationHunt, EachGroupOfSegmentsIsLateAndEachCallOfARequestIsHeld) {
   EXPECT_THAT(aims(), testing::IsSupersetOf(
                           {"late segment db api>db COMMIT", "late segment api db>api OK to INSERT",

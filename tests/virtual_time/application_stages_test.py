@@ -90,7 +90,7 @@ class Again(StageCase):
 class Summary(StageCase):
     def test_a_clean_search_names_its_stages_and_the_other_kinds(self):
         self.write_store("synced")
-        said = self.hunt("--tests", 15).said
+        said = self.hunt("--tests", 16).said
         self.assertRegex(said, r"The load failed in \d+ tests, as it may under faults.*\n  \d+ times?: ")
         self.assertRegex(said,
                          r"ended within its first round.*\nFinished: the races \(\d tests\).*\n"

@@ -414,9 +414,12 @@ std::size_t turn_of(const SearchState& state, const StageRow& row, const Planned
   if (state.shape.order == RoundShape::Order::rows || row.lane == Lane::first) return 0;
   if (row.lane == Lane::last) return std::numeric_limits<std::size_t>::max();
   // A late segment needs no recovery, and no check that was written for faults.
-  constexpr std::size_t late_tests_per_turn = 2;
-  if (row.lane == Lane::late) return 1 + position / late_tests_per_turn;
-  if (state.shape.order == RoundShape::Order::lanes) return 1 + position;
+  constexpr std::size_t tests_per_double_turn = 2;
+  if (row.lane == Lane::late) return 1 + position / tests_per_double_turn;
+  if (state.shape.order == RoundShape::Order::lanes) {
+    // Each kind of packet has several kinds of fault, so this lane is by far the longest.
+    return 1 + (row.lane == Lane::packets ? position / tests_per_double_turn : position);
+  }
   const FaultKind kind = test().aims.front().kind;
   return kind == FaultKind::disk_full ? 1 : kind == FaultKind::kill ? 2 : 3;
 }

@@ -5,6 +5,7 @@
 #include <functional>
 #include <iterator>
 #include <string>
+#include <tuple>
 
 #include "bruit/basics/sort_by.h"
 #include "bruit/basics/text_shapes.h"
@@ -49,12 +50,15 @@ Duration draw_between(Duration from, Duration to, Random& random) {
   return to - std::chrono::floor<std::chrono::microseconds>((to - from) * random.unit());
 }
 
+bool delays(FaultKind kind) {
+  return shape_of(kind) == FaultShape::link || shape_of(kind) == FaultShape::pause;
+}
+
 // A crash needs earlier requests, whose data it can destroy. A delay needs later ones, which can
 // overtake the delayed request, so it prefers the earlier moments.
 std::size_t draw_position(FaultKind kind, std::size_t count, Random& random) {
-  const bool delays = shape_of(kind) == FaultShape::link || shape_of(kind) == FaultShape::pause;
   const std::uint64_t position = random.below(count);
-  return delays ? std::min(position, random.below(count)) : position;
+  return delays(kind) ? std::min(position, random.below(count)) : position;
 }
 
 // A kill loses no write, so one sync of each site suffices for it.
@@ -72,6 +76,7 @@ struct StrikeTarget {
   FaultKind kind{};
   const SiteMoments* site = nullptr;
   std::size_t position = 0;
+  std::size_t earlier_alike = 0;
 
   const StrikeMoment& moment() const { return site->second[position]; }
 };
@@ -79,6 +84,16 @@ struct StrikeTarget {
 void put_promising_first(std::vector<StrikeTarget>& targets) {
   sort_by(
       targets, [](const StrikeTarget& target) { return target.moment().promise; }, std::greater());
+}
+
+// A kill and a stop at one site mostly show the same bug, and so do a pause and a cut. So each site
+// gets one outage and one delay before any gets its second.
+void put_unlike_first(std::vector<StrikeTarget>& targets) {
+  std::map<std::tuple<const SiteMoments*, bool, bool>, std::size_t> counts;
+  for (StrikeTarget& target : targets) {
+    target.earlier_alike = counts[{target.site, is_outage(target.kind), delays(target.kind)}]++;
+  }
+  sort_by(targets, &StrikeTarget::earlier_alike);
 }
 
 // `singles` are of one kind.
@@ -211,6 +226,7 @@ std::vector<HuntCase> aim_at_each_site(const SearchSubject& subject, const Pilot
     singles.insert(singles.end(), others.begin(), others.end());
   }
   random.shuffle(std::span(targets));
+  put_unlike_first(targets);
   random.shuffle(std::span(singles));
   targets.insert(targets.end(), singles.begin(), singles.end());
   put_promising_first(targets);

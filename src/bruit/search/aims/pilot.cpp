@@ -178,7 +178,7 @@ void add_disk_moments(Pilot& pilot, const Observations& seen, const PhaseOfCall&
 }
 
 // A fault of a host strikes the receiver of a packet. If that is spared, the sender takes its
-// place.
+// place. Replies come first: their request has taken effect, and what it has read can become stale.
 void add_packet_moments(Pilot& pilot, const Observations& seen,
                         const std::vector<std::string>& names) {
   const std::vector<PacketRecord> packets = with_data(seen.packets);
@@ -196,7 +196,8 @@ void add_packet_moments(Pilot& pilot, const Observations& seen,
                       .peers = {peer},
                       .since = std::min(previous[host], at),
                       .is_reply = packet.is_reply,
-                      .is_acknowledgement = place == StrikePlace::packet && host == packet.from});
+                      .is_acknowledgement = place == StrikePlace::packet && host == packet.from,
+                      .promise = packet.is_reply ? 1 : 0});
     };
     is_struck(pilot, packet.to) ? add(StrikePlace::packet, packet.to, packet.from)
                                 : add(StrikePlace::packet, packet.from, packet.to);
