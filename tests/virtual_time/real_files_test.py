@@ -262,6 +262,13 @@ class Caches(RealCase):
             self.assertEqual([bool(list(self.directory.glob("__pycache__/module.*.pyc"))),
                               (self.home / ".cache/tool/00/entry").exists()], [is_warm] * 2, subject)
 
+    def test_a_runners_list_of_failed_tests_stays_private(self):
+        tagging = f"for each in .pytest_cache tool; do mkdir $each; echo '{self.TAG}' > $each/CACHEDIR.TAG; done"
+        self.write_file(services=IDLE, load="true", check=tagging + "; touch .phpunit.result.cache")
+        self.run_test()
+        names = "tool", ".pytest_cache", ".phpunit.result.cache"
+        self.assertEqual([(self.directory / name).exists() for name in names], [True, False, False])
+
     def test_a_step_cannot_make_real_data_a_cache(self):
         self.put("data/orders", "mine")
         for command in (f"echo '{self.TAG}' > data/CACHEDIR.TAG; echo > data/orders",

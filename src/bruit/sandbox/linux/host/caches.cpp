@@ -54,6 +54,12 @@ bool has_name_of_cache_file(const std::filesystem::path& path) {
          name.ends_with(".pyc");
 }
 
+bool is_record_of_failures(const std::filesystem::path& path) {
+  const std::string name = path.filename();
+  return name == ".pytest_cache" || name.starts_with(new_pytest_cache) ||
+         name == ".phpunit.cache" || name == ".phpunit.result.cache";
+}
+
 bool CacheFinder::contain(const std::filesystem::path& path) {
   if (has_name_of_cache_file(path)) return true;
   for (auto each = path.lexically_normal(); each.has_relative_path(); each = each.parent_path()) {

@@ -29,4 +29,8 @@ class CacheFinder {
 // Whether its own name shows that it is such a file, wherever it is.
 bool has_name_of_cache_file(const std::filesystem::path& path);
 
+// Whether it is where a test runner notes the tests that have failed. That saves no work, and can
+// change the runner's next run.
+bool is_record_of_failures(const std::filesystem::path& path);
+
 }  // namespace bruit::sandbox

@@ -41,7 +41,7 @@ void View::save_caches_below(const std::string& directory, CacheFinder& caches) 
     if (!covers(path) || is_in_volume(path)) continue;
     if (!caches.contain(path)) {
       if (S_ISDIR(status_at(entry).st_mode)) save_caches_below(path, caches);
-    } else if (may_save_cache(path)) {
+    } else if (!is_record_of_failures(path) && may_save_cache(path)) {
       std::error_code ignored;
       std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
       save_tree(path, /*is_whole=*/false);
