@@ -15,6 +15,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <initializer_list>
+#include <map>
+#include <span>
+#include <utility>
 
 #include "bruit/sandbox/linux/calls.h"
 #include "bruit/sandbox/linux/container/container_calls.h"
@@ -29,73 +32,96 @@ namespace {
 // FICLONE, whose header conflicts with <sys/mount.h> in older C libraries.
 constexpr std::uint32_t clone_file_request = 0x40049409;
 
+using FilterCode = std::vector<sock_filter>;
+
+sock_filter load_word(std::size_t offset) {
+  return {BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)};
+}
+sock_filter load_argument(int index) {
+  return load_word(offsetof(seccomp_data, args) + sizeof(std::uint64_t) * index);
+}
+sock_filter give_action(std::uint32_t action) { return {BPF_RET | BPF_K, 0, 0, action}; }
+// Skips the given number of instructions.
+sock_filter branch_on(std::uint16_t test, std::uint32_t value, std::size_t if_true,
+                      std::size_t otherwise) {
+  return {static_cast<std::uint16_t>(BPF_JMP | test | BPF_K), static_cast<std::uint8_t>(if_true),
+          static_cast<std::uint8_t>(otherwise), value};
+}
+
+// The first rule that decides on a call wins.
 class FilterBuilder {
  public:
-  FilterBuilder() {
-    load(offsetof(seccomp_data, arch));
-    branch(audit_architecture, 1, 0);
-    give(SECCOMP_RET_ERRNO | ENOSYS);  // as on a kernel without 32-bit calls
-    load(offsetof(seccomp_data, nr));
-  }
-
-  // Takes `action` for the calls below `end` that no earlier rule has decided.
-  void below(long end, std::uint32_t action) {
-    code_.push_back({BPF_JMP | BPF_JGE | BPF_K, 1, 0, static_cast<std::uint32_t>(end)});
-    give(action);
-  }
-
   // Takes `action` if the argument, masked, has one of the values, and the opposite one otherwise.
   void on(long call, int index, std::uint32_t mask, std::initializer_list<std::uint32_t> values,
           std::uint32_t action) {
+    add(call, {load_argument(index), {BPF_ALU | BPF_AND | BPF_K, 0, 0, mask}});
     std::size_t left = values.size();
-    branch(static_cast<std::uint32_t>(call), 0, left + 4);
-    load(offsetof(seccomp_data, args) + sizeof(std::uint64_t) * index);
-    code_.push_back({BPF_ALU | BPF_AND | BPF_K, 0, 0, mask});
-    for (const std::uint32_t value : values) branch(value, left--, 0);
-    give(action == SECCOMP_RET_TRACE ? SECCOMP_RET_ALLOW : SECCOMP_RET_TRACE);
-    give(action);
+    for (const std::uint32_t value : values) add(call, {branch_on(BPF_JEQ, value, left--, 0)});
+    add(call, {give_action(action == SECCOMP_RET_TRACE ? SECCOMP_RET_ALLOW : SECCOMP_RET_TRACE),
+               give_action(action)});
   }
 
-  void stop_at(long call) {
-    branch(static_cast<std::uint32_t>(call), 0, 1);
-    give(SECCOMP_RET_TRACE);
-  }
+  void stop_at(long call) { add(call, {give_action(SECCOMP_RET_TRACE)}); }
 
   // Later rules decide on the other requests.
   void stop_at_ioctl(std::uint32_t request, std::uint32_t message = 0) {
-    branch(SYS_ioctl, 0, 4);
-    load(offsetof(seccomp_data, args) + sizeof(std::uint64_t));
-    branch(request, 0, 1);
-    give(SECCOMP_RET_TRACE | message);
-    load(offsetof(seccomp_data, nr));
+    add(SYS_ioctl, {load_argument(1), branch_on(BPF_JEQ, request, 0, 1),
+                    give_action(SECCOMP_RET_TRACE | message)});
   }
 
   // Later rules decide on the other mappings.
   void stop_at_shared_mapping() {
-    branch(SYS_mmap, 0, 4);
-    load(offsetof(seccomp_data, args) + sizeof(std::uint64_t) * 3);
-    code_.push_back({BPF_JMP | BPF_JSET | BPF_K, 0, 1, MAP_SHARED});
-    give(SECCOMP_RET_TRACE);
-    load(offsetof(seccomp_data, nr));
+    add(SYS_mmap,
+        {load_argument(3), branch_on(BPF_JSET, MAP_SHARED, 0, 1), give_action(SECCOMP_RET_TRACE)});
   }
 
-  std::vector<sock_filter> finish() {
-    give(SECCOMP_RET_TRACE);
-    return code_;
+  // `actions` has those of the calls on which no rule decides, by their numbers. Later calls stop.
+  FilterCode finish(std::vector<std::uint32_t> actions) {
+    actions.push_back(SECCOMP_RET_TRACE);
+    std::vector<Range> ranges;
+    for (std::uint32_t call = 0; call < actions.size(); ++call) {
+      const bool is_plain = !rules_.contains(call) && !rules_.contains(long{call} - 1);
+      if (call > 0 && is_plain && actions[call] == actions[call - 1]) continue;
+      const auto rule = rules_.find(call);
+      ranges.push_back({call, rule == rules_.end() ? FilterCode() : rule->second});
+      ranges.back().code.push_back(give_action(actions[call]));
+    }
+    FilterCode code{load_word(offsetof(seccomp_data, arch)),
+                    branch_on(BPF_JEQ, audit_architecture, 1, 0),
+                    give_action(SECCOMP_RET_ERRNO | ENOSYS),  // as on a kernel without 32-bit calls
+                    load_word(offsetof(seccomp_data, nr))};
+    add_search(ranges, code);
+    return code;
   }
 
  private:
-  void load(std::size_t offset) {
-    code_.push_back({BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)});
-  }
-  void give(std::uint32_t action) { code_.push_back({BPF_RET | BPF_K, 0, 0, action}); }
-  // Skips the given number of instructions.
-  void branch(std::uint32_t value, std::size_t if_equal, std::size_t otherwise) {
-    code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, static_cast<std::uint8_t>(if_equal),
-                     static_cast<std::uint8_t>(otherwise), value});
+  // The calls from `first` up to the next range.
+  struct Range {
+    std::uint32_t first = 0;
+    FilterCode code;
+  };
+
+  void add(long call, std::initializer_list<sock_filter> instructions) {
+    FilterCode& code = rules_[call];
+    code.insert(code.end(), instructions);
   }
 
-  std::vector<sock_filter> code_;
+  // The search is binary, because Linux runs a new filter once for each number.
+  static void add_search(std::span<const Range> ranges, FilterCode& code) {
+    if (ranges.size() == 1) {
+      code.insert(code.end(), ranges.front().code.begin(), ranges.front().code.end());
+      return;
+    }
+    const std::size_t middle = ranges.size() / 2;
+    code.push_back(branch_on(BPF_JGE, ranges[middle].first, 0, 1));
+    const std::size_t jump = code.size();  // A branch could skip only 255 instructions.
+    code.push_back({BPF_JMP | BPF_JA, 0, 0, 0});
+    add_search(ranges.first(middle), code);
+    code[jump].k = static_cast<std::uint32_t>(code.size() - jump - 1);
+    add_search(ranges.subspan(middle), code);
+  }
+
+  std::map<long, FilterCode> rules_;
 };
 
 // `for_file_times` is the action for a call that matters only to the times of files.
@@ -179,12 +205,8 @@ std::vector<sock_filter> make_call_filter(const LaunchOptions& options) {
     for (const std::uint32_t each : terminal_requests()) filter.stop_at_ioctl(each, quiet_call);
   }
   if (options.guest != Guest::none) filter.stop_at_ioctl(TIOCGPGRP);
-  allow_harmless_arguments(filter, for_file_times);  // the first rule for a call decides
-  for (std::size_t end = 1; end <= actions.size(); ++end) {
-    if (end < actions.size() && actions[end] == actions[end - 1]) continue;
-    filter.below(static_cast<long>(end), actions[end - 1]);
-  }
-  return filter.finish();
+  allow_harmless_arguments(filter, for_file_times);
+  return filter.finish(std::move(actions));
 }
 
 }  // namespace bruit::sandbox

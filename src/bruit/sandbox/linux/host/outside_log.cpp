@@ -24,7 +24,11 @@ namespace {
 // Returns an empty path for a file of the kernel, or in a directory of the host itself. A view
 // begins with the real files, so its paths count.
 std::string outside_path_of(const Machine& machine, const std::string& absolute) {
-  std::string path = std::filesystem::path(absolute).lexically_normal();
+  // Nearly all paths are normal already, and splitting each one takes 2 % of a search.
+  const bool is_normal = absolute.find("//") == std::string::npos &&
+                         absolute.find("/.") == std::string::npos && absolute.starts_with('/');
+  std::string path =
+      is_normal ? absolute : std::filesystem::path(absolute).lexically_normal().string();
   while (path.size() > 1 && path.ends_with('/')) path.pop_back();
   if (machine.image() != nullptr) return machine.view->path_on_machine(path);
   const bool is_own =
@@ -38,8 +42,10 @@ std::string outside_path_of(const Machine& machine, const Thread& thread, const 
 }
 
 // Python only examines a source whose compiled form is current, and reads that form instead.
-std::optional<std::string> source_of_compiled_module(const std::filesystem::path& path) {
-  if (path.extension() != ".pyc" || path.parent_path().filename() != "__pycache__") return {};
+std::optional<std::string> source_of_compiled_module(const std::string& compiled) {
+  if (!compiled.ends_with(".pyc")) return {};
+  const std::filesystem::path path = compiled;
+  if (path.parent_path().filename() != "__pycache__") return {};
   const std::string name = path.filename();
   return path.parent_path().parent_path() / (name.substr(0, name.find('.')) + ".py");
 }
@@ -119,7 +125,7 @@ void OutsideLog::on_lookup(const Machine& machine, const std::string& path, int 
                                                      : Access::read;
   const std::string outside = outside_path_of(machine, path);
   note(machine, outside, access);
-  if (!outside.empty() || machine.image() == nullptr || !path.ends_with(".pyc")) return;
+  if (!outside.empty() || machine.image() == nullptr) return;
   const std::optional<std::string> source = source_of_compiled_module(path);
   if (source && ::access(machine.view->place_of(path).path.c_str(), F_OK) != 0) {
     uncompiled_in_images_[machine.host->index].insert(*source);
@@ -237,7 +243,7 @@ std::vector<std::string> OutsideLog::uncompiled_modules(std::uint32_t host) cons
     sources.assign(own->second.begin(), own->second.end());
   }
   for (const auto& [path, users] : users_) {
-    if (!users.readers.contains(host) || !path.ends_with(".pyc")) continue;
+    if (!users.readers.contains(host)) continue;
     const std::optional<std::string> source = source_of_compiled_module(path);
     if (source && ::access(path.c_str(), F_OK) != 0) sources.push_back(*source);
   }

@@ -68,7 +68,8 @@ std::optional<RecordReader> StartFile::find(std::string_view key) const {
     size = header.size;
   }
   if (size == 0) return std::nullopt;
-  void* const bytes = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file.get(), found);
+  void* const bytes =
+      ::mmap(nullptr, size, PROT_READ, MAP_SHARED | MAP_POPULATE, file.get(), found);
   if (bytes == MAP_FAILED) return std::nullopt;
   RecordReader record({static_cast<const char*>(bytes), size},
                       std::shared_ptr<void>(bytes, [size](void* each) { ::munmap(each, size); }));
