@@ -44,8 +44,16 @@ endif()
 include("${CMAKE_CURRENT_LIST_DIR}/BruitUnite.cmake")
 
 if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # g++ collects its garbage from 128 MB on. A large unit needs much more in any case.
-  add_compile_options(--param=ggc-min-heapsize=450000)
+  # g++ collects its garbage from 128 MB on. A large unit needs much more in any case. With the larger heap, it takes a
+  # tenth less time and a quarter more memory.
+  cmake_host_system_information(RESULT bruit_memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
+  cmake_host_system_information(RESULT bruit_cores QUERY NUMBER_OF_LOGICAL_CORES)
+  math(EXPR bruit_roomy_mib "3500 * ${bruit_cores}")
+  if(bruit_memory_mib GREATER bruit_roomy_mib)
+    add_compile_options(--param=ggc-min-heapsize=1200000)
+  else()
+    add_compile_options(--param=ggc-min-heapsize=450000)
+  endif()
   # A type of a source's own is seen as one of a header.
   add_compile_options(-Wno-subobject-linkage)
 endif()

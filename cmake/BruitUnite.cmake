@@ -1,5 +1,11 @@
 # How sources are given to the compiler, so that a first build is quick. See docs/internals/decisions/0018-few-large-units.md.
 
+# The options of sources that are not hot. The two analyses of aliases take a tenth of the time of such a unit.
+set(bruit_light_options "$<$<CONFIG:Release>:-O1>")
+if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  list(APPEND bruit_light_options "$<$<CONFIG:Release>:-fno-tree-pta>" "$<$<CONFIG:Release>:-fno-ipa-modref>")
+endif()
+
 # bruit_unite(TARGET [UNIT FOLDER...]): with CMAKE_UNITY_BUILD, the sources of a target are compiled as one unit. With
 # UNIT, those below these folders are a unit of their own.
 #
@@ -36,7 +42,7 @@ function(bruit_hot library)
   get_target_property(others ${library} SOURCES)
   list(REMOVE_ITEM others ${hot})
   set_target_properties(${library} PROPERTIES SOURCES "$<TARGET_OBJECTS:${library}_hot>;${others}")
-  target_compile_options(${library} PRIVATE $<$<CONFIG:Release>:-O1>)
+  target_compile_options(${library} PRIVATE ${bruit_light_options})
 endfunction()
 
 # bruit_optimised_first(PROGRAM): for one that has units at -Og, and simulates. Of an inline function that several units

@@ -7,7 +7,7 @@ endforeach()
 target_include_directories(bruit_agent_protocol PUBLIC "${PROJECT_SOURCE_DIR}/src")
 target_link_libraries(bruit_agent_protocol PUBLIC fmt::fmt PRIVATE Boost::headers)
 target_link_libraries(bruit_agent_client PUBLIC bruit_agent_protocol PRIVATE bruit_terminal Boost::json OpenSSL::Crypto)
-target_compile_options(bruit_agent_client PRIVATE $<$<CONFIG:Release>:-O1>)
+target_compile_options(bruit_agent_client PRIVATE ${bruit_light_options})
 target_link_libraries(bruit_agent_server PUBLIC bruit_agent_protocol bruit_mesh)
 target_compile_definitions(bruit_agent_server PUBLIC BRUIT_VERSION="${PROJECT_VERSION}")
 

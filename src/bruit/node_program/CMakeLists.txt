@@ -1,5 +1,5 @@
 # A broadcast node as a program. It only parses flags, which is not worth optimising.
-add_compile_options($<$<CONFIG:Release>:-O1>)
+add_compile_options(${bruit_light_options})
 
 file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
 add_library(bruit_node_program STATIC ${sources})

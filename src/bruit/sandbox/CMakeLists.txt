@@ -16,4 +16,4 @@ endif()
 add_library(bruit_sandbox OBJECT EXCLUDE_FROM_ALL subnet.cpp ${sources})
 target_include_directories(bruit_sandbox PRIVATE "${PROJECT_SOURCE_DIR}/src")
 bruit_unite(bruit_sandbox)
-target_compile_options(bruit_sandbox PRIVATE $<$<CONFIG:Release>:-O1>)  # A traced call costs mostly kernel time.
+target_compile_options(bruit_sandbox PRIVATE ${bruit_light_options})  # A traced call costs mostly kernel time.

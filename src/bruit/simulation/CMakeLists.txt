@@ -11,6 +11,6 @@ foreach(part workbench_hot simulator_hot checkers_hot checkers workbench simulat
         broadcast_node platform sandbox)
   target_sources(bruit_simulation PRIVATE $<TARGET_OBJECTS:bruit_${part}>)
 endforeach()
-target_compile_options(bruit_simulation PRIVATE $<$<CONFIG:Release>:-O1>)  # what takes time is the workbench's
+target_compile_options(bruit_simulation PRIVATE ${bruit_light_options})  # what takes time is the workbench's
 target_link_libraries(bruit_simulation PUBLIC bruit_maelstrom bruit_core
                       PRIVATE Boost::json fmt::fmt Threads::Threads ZLIB::ZLIB)
