@@ -36,7 +36,9 @@ std::string resolve_directory(const std::string& given, const std::filesystem::p
         fmt::format("lies in {}. Each host has its own, so choose another directory", hidden));
   }
   if (std::filesystem::exists(path, error) && !std::filesystem::is_directory(path, error)) {
-    throw std::invalid_argument("is not a directory. Name the directory that contains it");
+    throw std::invalid_argument(
+        "is not a directory. Give the file a directory of its own, and name that: every host can "
+        "change all that is in it");
   }
   return path;
 }
