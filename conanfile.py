@@ -7,7 +7,7 @@ from conan.tools.files import copy
 
 class Bruit(ConanFile):
     name = "bruit"
-    version = "0.9.0"
+    version = "0.10.0"
     license = "MIT"
     description = "Fault-tolerant broadcast, and nodes for Maelstrom"
     package_type = "static-library"
