@@ -228,5 +228,23 @@ TEST(RosterNode, AnIdleClusterSendsOnlyRenewals) {
   EXPECT_EQ(cluster.updates, 3U * 2 * 40);
 }
 
+TEST(RosterNode, TheSearchForASuspectedMemberEndsWhenAnotherAnswersAtItsAddress) {
+  OpenCluster cluster;
+  cluster.remove_after = 1h;
+  start_three(cluster);
+  // A renewal that arrives late looks recent, so the successor does not remove its member (V10).
+  Record late = cluster.node("c").roster().record_of(NodeId::from_bits(high_id), cluster.now());
+  ++late.version;
+  late.age = 0s;
+  cluster.start("c", 4, {"a"}, {late});
+  cluster.run(1s);
+  cluster.publish("a", "v");
+  cluster.run(30s);
+  ASSERT_THAT(cluster.node("a").status(cluster.now()).suspected, ElementsAre(late.member));
+  cluster.updates = 0;
+  cluster.run(1min);
+  EXPECT_EQ(cluster.updates, 0U);
+}
+
 }  // namespace
 }  // namespace bruit::core::roster::roster_test
