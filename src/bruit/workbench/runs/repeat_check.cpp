@@ -129,8 +129,8 @@ std::optional<std::string> RepeatCheck::run_again(
     return std::nullopt;
   }
   first.obstacles.emplace_back("a second run differed");
-  return fmt::format("A second run with the same seed differed. Its logs are in {}.{}",
-                     folder.string(), differences);
+  return "A second run with the same seed differed. Its logs are in second-run/ of the run." +
+         differences;
 }
 
 }  // namespace bruit::workbench
