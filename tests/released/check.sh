@@ -30,6 +30,7 @@ has_lines() { (($(wc -l < "$1") >= $2)); }
 first_lines() {
   local count
   count=$(wc -l < "$work/expected/$name")
+  : > lines  # The wait could otherwise see the lines of an earlier command.
   "$@" > lines &
   while_running $! has_lines lines "$count"
   kill $!; wait $!
