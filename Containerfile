@@ -1,7 +1,10 @@
 # An image with the command and what it needs to run: podman build --tag bruit . (docs/install.md)
 # An image with the agent: podman build --target agent --tag bruit-agent . (docs/agent/deployment.md)
 FROM debian:12 AS build
-RUN apt-get update && apt-get install --yes --no-install-recommends git
+RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
+# The set-up takes GCC and CMake from conda-forge.
+COPY --from=mambaorg/micromamba:latest /bin/micromamba /usr/local/bin/
+ENV PATH=/bruit/build/conda/bin:$PATH
 COPY . /bruit
 WORKDIR /bruit
 RUN bash -c 'root=$PWD; source scripts/setup.bash; install_packages build package' \

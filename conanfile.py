@@ -26,7 +26,7 @@ class Bruit(ConanFile):
             self.requires("zlib/[>=1.2.13 <2]")
 
     def validate(self):
-        check_min_cppstd(self, 20)
+        check_min_cppstd(self, 23)
 
     def layout(self):
         cmake_layout(self)

@@ -1,13 +1,14 @@
 # The tools and libraries of bruit from conda-forge, for macOS and for any Linux. See docs/install.md.
 # scripts/packages lists the same for Debian and Ubuntu. Chart.js comes from npm.
+# On macOS, replace gxx by clangxx.
 name: bruit
 channels:
   - conda-forge
   - nodefaults
 dependencies:
   # To build
-  - cxx-compiler
-  - cmake>=3.25
+  - gxx>=16
+  - cmake>=4.4
   - ninja
   - libboost-devel>=1.81
   - cli11>=2.1
@@ -20,7 +21,7 @@ dependencies:
   - yaml-cpp>=0.7
   - zlib
   - zstd
-  - nodejs
+  - nodejs>=26
   # To test
   - gtest
   - gmock

@@ -31,7 +31,7 @@ def compile_edit(work: Path, number: int, old: str, new: str) -> Path:
     text = SOURCE.read_text()
     assert old in text, old
     program = work / f"raft-{number}"
-    subprocess.run([os.environ.get("CXX", "c++"), "-std=c++20", "-O1", "-x", "c++", "-", "-o", program],
+    subprocess.run([os.environ.get("CXX", "c++"), "-std=c++23", "-O1", "-x", "c++", "-", "-o", program],
                    input=text.replace(old, new, 1), text=True, check=True)
     return program
 

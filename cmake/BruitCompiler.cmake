@@ -1,16 +1,17 @@
 # Language level, warnings and sanitizers, the same for every target of the project.
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # bruit has no modules, and CMake would not unite the sources that it scans.
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 # Older compilers fail somewhere inside; say it here instead.
-foreach(minimum "GNU 12" "Clang 16" "AppleClang 16")
+foreach(minimum "GNU 16" "Clang 20")
   separate_arguments(minimum)
   list(GET minimum 0 compiler)
   list(GET minimum 1 version)
   if(CMAKE_CXX_COMPILER_ID STREQUAL compiler AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS version)
-    message(FATAL_ERROR "bruit needs g++ 12 or clang 16, or newer. ${CMAKE_CXX_COMPILER} is "
+    message(FATAL_ERROR "bruit needs g++ 16 or clang 20, or newer. ${CMAKE_CXX_COMPILER} is "
                         "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}; choose another with CXX=...")
   endif()
 endforeach()
@@ -32,7 +33,7 @@ if(BRUIT_WERROR)
   add_compile_options(-Werror)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # g++ 12 reports these inside the standard library and Boost when it inlines them.
+  # g++ reports these inside the standard library and Boost when it inlines them.
   add_compile_options(-Wno-maybe-uninitialized -Wno-restrict -Wno-array-bounds
                       -Wno-stringop-overflow -Wno-stringop-overread -Wno-mismatched-new-delete)
 endif()
@@ -82,7 +83,7 @@ function(bruit_library name)
   list(TRANSFORM argument_INSTALLED PREPEND "${folder}/bruit/")
   add_library(${name} STATIC ${sources})
   target_sources(${name} PUBLIC FILE_SET HEADERS BASE_DIRS "${folder}" FILES ${argument_INSTALLED})
-  target_compile_features(${name} PUBLIC cxx_std_20)
+  target_compile_features(${name} PUBLIC cxx_std_23)
   bruit_unite(${name})
   if(argument_INSTALLED AND PROJECT_IS_TOP_LEVEL)
     set_target_properties(${name} PROPERTIES VERIFY_INTERFACE_HEADER_SETS ON)

@@ -1,10 +1,5 @@
 # How libraries are found, in an ordinary build and in a fully static one.
 
-# From CMake 3.30 on, Boost is found through its own package files.
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW)
-endif()
-
 if(BRUIT_STATIC)
   set(CMAKE_FIND_LIBRARY_SUFFIXES .a)
   set(Boost_USE_STATIC_LIBS ON)

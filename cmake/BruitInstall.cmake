@@ -2,6 +2,7 @@
 # docs/workbench/cpp/node-library.md.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
+include("${CMAKE_CURRENT_LIST_DIR}/BruitRuntime.cmake")
 
 set(package_folder "${CMAKE_INSTALL_LIBDIR}/cmake/bruit")
 
@@ -18,6 +19,7 @@ endif()
 # bruit_install_programs(TARGET...): installs the programs, and adds them to the target `executables`.
 function(bruit_install_programs)
   add_dependencies(executables ${ARGN})
+  bruit_install_runtime(programs bruit ${ARGN})
   install(TARGETS ${ARGN} RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT programs)
 endfunction()
 

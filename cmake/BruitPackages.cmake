@@ -17,8 +17,8 @@ install(FILES src/bruit/cli/package/apparmor-profile DESTINATION "${CMAKE_INSTAL
 install(FILES LICENSE RENAME copyright DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/bruit" COMPONENT programs)
 install(FILES LICENSE RENAME copyright DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/libbruit-dev" COMPONENT library)
 
-# install_licences(COMPONENT PACKAGE DEPENDENCY...): these dependencies are compiled in, so their notices must accompany
-# the package. Debian's files are copied where they exist.
+# install_licences(COMPONENT PACKAGE DEPENDENCY...): the package contains these dependencies, so their notices must
+# accompany it. Debian's files are copied where they exist.
 function(install_licences component package)
   foreach(dependency IN LISTS ARGN)
     install(FILES "/usr/share/doc/${dependency}/copyright" RENAME ${dependency} OPTIONAL COMPONENT ${component}
@@ -26,10 +26,10 @@ function(install_licences component package)
   endforeach()
 endfunction()
 install_licences(programs bruit libarchive-dev libcli11-dev libjs-chart.js libssl-dev libtomlplusplus-dev libxxhash-dev
-  libyaml-cpp-dev libzstd-dev)
+  libstdc++6 libyaml-cpp-dev libzstd-dev)
 install_licences(library libbruit-dev libjs-chart.js libxxhash-dev)
 if(TARGET bruit-agent)
-  install_licences(agent bruit-agent libcli11-dev libtomlplusplus-dev libxxhash-dev)
+  install_licences(agent bruit-agent libcli11-dev libstdc++6 libtomlplusplus-dev libxxhash-dev)
 endif()
 
 set(CPACK_PACKAGE_VENDOR "the bruit authors")

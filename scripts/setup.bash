@@ -18,6 +18,9 @@ trap 'exit "$exit_interrupted"' INT
 # files of a package as soon as an update replaces it.
 readonly package_lists_age_minutes_max=$((24 * 60))
 
+# shellcheck source=scripts/toolchain.bash
+source "${BASH_SOURCE[0]%/*}/toolchain.bash"
+
 # A compile job of Boost-heavy code takes up to about this much memory.
 readonly memory_per_job_kib=$((2000 * 1024))
 
@@ -239,8 +242,9 @@ or_newer() {
 # With BRUIT_INSTALL=no it never installs and leaves it to the build to find what it needs.
 install_packages() {
   [[ ${BRUIT_INSTALL:-yes} == no ]] && return
+  if [[ " $* " == *' build '* ]]; then install_toolchain; fi
   if ! has_debian_packages; then
-    look_for_tools "$@"
+    command -v ninja > /dev/null || fail "not found: ninja. $(how_to_get "$@")"
     install_chart_js
     return
   fi
@@ -394,7 +398,7 @@ needed_things() {
 how_to_get() {
   printf '%s\n' 'conda-forge has everything that bruit needs. With micromamba, mamba or conda:' \
     "    micromamba create --file '$root/environment.yml'" '    micromamba activate bruit'
-  printf 'Or install the following yourself and set BRUIT_INSTALL=no:%s\n' "$(needed_things "$@")"
+  printf 'Or install the following yourself and set BRUIT_INSTALL=no:%s\n' "$(needed_things tool "$@")"
 }
 
 # conda-forge has no Chart.js, so it comes from npm. src/bruit/report/CMakeLists.txt knows this directory.
@@ -404,39 +408,6 @@ install_chart_js() {
   command -v npm > /dev/null || return 0  # CMake finds another copy, or reports that there is none.
   logged_step 'installing Chart.js' 'Chart.js installed' "$root/build/npm.log" \
     npm install --prefix "$prefix" --no-audit --no-fund --ignore-scripts chart.js@3.9.1 || true
-}
-
-has_node() {
-  find_program nodejs node > /dev/null && find_program npm npm > /dev/null
-}
-
-# Node.js from other sources includes npm and conflicts with Debian's package of it, so the PATH decides.
-install_node() {
-  has_node || install_packages node
-}
-
-# install_clang: installs clang with the run-time libraries of the same version, and sets $clang to the compiler.
-install_clang() {
-  local version
-  install_packages clang
-  clang=$(find_program clang-16 clang++-16 clang++-19 clang++) ||
-    fail "not found: clang++$(or_newer "$(minimum_version clang-16)"). Install it, or add it to the PATH."
-  version=$(program_version "$clang")
-  install_packages "clang-${version%%.*}"
-}
-
-# look_for_tools PURPOSE...: without Debian's package manager: checks for the tools. CMake checks the libraries and the
-# version of the compiler.
-look_for_tools() {
-  local missing=()
-  find_program cmake cmake > /dev/null || missing+=("cmake $(minimum_version cmake) or newer")
-  command -v ninja > /dev/null || missing+=(ninja)
-  command -v "${CXX:-c++}" > /dev/null || missing+=("a C++ compiler (${CXX:-c++})")
-  if ((${#missing[@]} > 0)); then
-    local list
-    list=$(printf ', %s' "${missing[@]}")
-    fail "not found: ${list#, }. $(how_to_get "$@")"
-  fi
 }
 
 # --- configure and build ----------------------------------------------------------------------------

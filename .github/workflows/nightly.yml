@@ -22,13 +22,17 @@ jobs:
           - { nodes: as they are shipped, arguments: --through-codec }
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - run: git config --global --add safe.directory "$PWD"
       - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build'
+      - run: echo "$PWD/build/conda/bin" >> "$GITHUB_PATH"
       - run: cmake --preset release -DBUILD_TESTING=OFF
       - run: cmake --build build/release --target bruit
       - run: build/release/bin/bruit hunt --strategy rounds --node-count 5 --for 10min ${{ matrix.arguments }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: hunt ${{ matrix.nodes }}
@@ -47,16 +51,20 @@ jobs:
           - { cluster: open clusters with keys, arguments: --keys }
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - run: git config --global --add safe.directory "$PWD"
       - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build'
+      - run: echo "$PWD/build/conda/bin" >> "$GITHUB_PATH"
       - run: cmake --preset release -DBUILD_TESTING=OFF
       - run: cmake --build build/release --target bruit
       - run: |
           first=$((GITHUB_RUN_NUMBER * 1000000))
           build/release/bin/bruit sim --random-options --faults all ${{ matrix.arguments }} \
             --seeds "$first..$((first + 9999))" --report failures
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: simulate ${{ matrix.cluster }}
@@ -78,9 +86,13 @@ jobs:
           - { feature: keys, workload: g-set }
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - run: git config --global --add safe.directory "$PWD"
       - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build servers'
+      - run: echo "$PWD/build/conda/bin" >> "$GITHUB_PATH"
       - run: cmake --preset release -DBUILD_TESTING=OFF
       - run: cmake --build build/release --target bruit bruit-agent
       - run: |
@@ -88,7 +100,7 @@ jobs:
           bruit hunt -w ${{ matrix.workload }} --kinds cut,kill,power-cut,clock,preempt,disk \
             --for 20min --shrink-for 5min \
             --server examples/servers/start-agent.sh --bin examples/servers/agent_${{ matrix.feature }}.py
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: hunt the agent's ${{ matrix.feature }}
@@ -108,7 +120,10 @@ jobs:
         script: [check-servers, check-applications, check-model, check-arm64]
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - run: git config --global --add safe.directory "$PWD"
       - run: scripts/${{ matrix.script }}
 
@@ -125,8 +140,8 @@ jobs:
       options: --privileged
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$PWD"
@@ -140,9 +155,13 @@ jobs:
       options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined --cap-add SYS_PTRACE
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - run: git config --global --add safe.directory "$PWD"
-      - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build test long site node'
+      - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build test long site; install_node'
+      - run: echo "$PWD/build/conda/bin" >> "$GITHUB_PATH"
       - run: cmake --preset release
       - run: cmake --build build/release
       # Without virtual time, this fails, whereas the tests would be skipped.

@@ -15,7 +15,10 @@ jobs:
       options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - run: git config --global --add safe.directory "$PWD"
       - run: scripts/check-portability --dir "$PWD/build/release-check" static
       - run: scripts/try-packages
@@ -24,7 +27,7 @@ jobs:
           mkdir dist
           cp build/release-check/static/dist/*.tar.gz build/release/*.deb dist
           test -e "dist/bruit-${GITHUB_REF_NAME#v}-linux-x86_64.tar.gz"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: dist
           path: dist
@@ -40,8 +43,8 @@ jobs:
           - { architecture: x86_64, runner: ubuntu-24.04 }
           - { architecture: arm64, runner: ubuntu-24.04-arm }
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           name: dist
           path: dist
@@ -52,7 +55,7 @@ jobs:
             -w g-counter --bin tests/wrong_nodes/counts-twice --kinds loss --seed 1 --tests 100 || status=$?
           test "$status" = 1
           docker run --rm bruit-agent --version
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: dist-images-${{ matrix.architecture }}
           path: dist/*-image-*.tar.gz
@@ -63,7 +66,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: dist*
           merge-multiple: true

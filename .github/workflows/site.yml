@@ -15,7 +15,7 @@ jobs:
     container: debian:12
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages site'
       - run: mkdocs build --strict
         env:

@@ -1,5 +1,5 @@
 # A project of its own, to begin with: a node and its tests, against an installed bruit.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(notes LANGUAGES CXX)
 
 find_package(bruit 0.2 REQUIRED COMPONENTS simulation)

@@ -44,7 +44,7 @@ def install_eslint() -> Path:
     installed = directory / "node_modules/installed-lock.json"
     if not installed.exists() or not filecmp.cmp(installed, directory / "package-lock.json", shallow=False):
         print("bruit: installing ESLint with npm", file=sys.stderr)
-        set_up([find("npm"), "ci", f"--prefix={directory}", "--include=dev", "--ignore-scripts", "--no-audit"])
+        set_up(["npm", "ci", f"--prefix={directory}", "--include=dev", "--ignore-scripts", "--no-audit"])
         shutil.copyfile(directory / "package-lock.json", installed)
     return directory
 

@@ -1,7 +1,7 @@
 """Runs clang-tidy on few large translation units, and caches the units that pass.
 
 Most of clang-tidy's time goes into library headers, so the files of one CMake target are included into one unit, and
-small targets share a unit. A plugin keeps the checks out of those headers.
+small targets share a unit.
 """
 
 import hashlib
@@ -10,13 +10,12 @@ import os
 import re
 import shlex
 import subprocess
-import sys
 from collections import defaultdict
 from dataclasses import dataclass, replace
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 
-from sources import CONFIGURATION, ROOT
+from sources import ROOT
 from tools import WORK, Job, find, findings_of, set_up
 
 HEADER_SUFFIXES = (".h", ".hpp")
@@ -26,7 +25,6 @@ ENTRY_POINT = re.compile(r"\bint (main|LLVMFuzzerTestOneInput)\(")
 # The folders of the sandbox whose code compiles for only one processor.
 PROCESSORS = {"x86_64": "x86_64-linux-gnu", "arm64": "aarch64-linux-gnu"}
 FOR_PROCESSOR = "--target="
-PLUGIN_SOURCE = CONFIGURATION / "skip_system_headers.cpp"
 
 
 @dataclass(frozen=True)
@@ -62,7 +60,7 @@ def unit_of(path: str, commands: dict[str, list[str]], limit_complexity: bool) -
     joins_target = path in commands or path.endswith(HEADER_SUFFIXES)
     target = arguments[arguments.index("-o") + 1].partition(".dir/")[0] if joins_target else path
     if (triplet := PROCESSORS.get(Path(path).parent.name)) and not triplet.startswith(os.uname().machine):
-        target, flags = triplet, [f"{FOR_PROCESSOR}{triplet}", "-std=c++20", f"-I{ROOT / 'src'}"]
+        target, flags = triplet, [f"{FOR_PROCESSOR}{triplet}", "-std=c++23", f"-I{ROOT / 'src'}"]
     configured = next(directory for directory in Path(path).parents if (ROOT / directory / ".clang-tidy").exists())
     return Unit(target, compiler, tuple(flags), configured, limit_complexity)
 
@@ -89,21 +87,11 @@ def digest(*parts: object) -> str:
     return hashlib.sha256(repr(parts).encode()).hexdigest()[:32]
 
 
-def plugin_options(compiler: str) -> list[str]:
-    """Builds the plugin unless it is there already, and returns the options of clang-tidy that load it."""
-    program = Path(find("clang-tidy")).resolve()
-    headers = program.parents[1] / "include"
-    plugin = WORK / "plugins" / f"{digest(program, program.stat().st_mtime, PLUGIN_SOURCE.read_bytes())}.so"
-    if not plugin.exists():
-        plugin.parent.mkdir(parents=True, exist_ok=True)
-        partial_file = plugin.with_suffix(f".{os.getpid()}")
-        if findings_of([compiler, "-std=c++17", "-shared", "-fPIC", "-w", f"-I{headers}", str(PLUGIN_SOURCE),
-                        "-o", str(partial_file)]):
-            print(f"bruit: clang-tidy will be slow, because its plugin does not compile with {headers}. "
-                  "Install the development files of clang and LLVM.", file=sys.stderr)
-            return []
-        partial_file.rename(plugin)
-    return [f"--load={plugin}"]
+@cache
+def library_options(compiler: str) -> list[str]:
+    """Selects the C++ library of the build's GCC. By itself, clang would take that of Debian's older GCC."""
+    library = Path(subprocess.check_output([compiler, "-print-libgcc-file-name"], text=True).strip())
+    return [f"--gcc-install-dir={library.parent}"] if library.name == "libgcc.a" else []
 
 
 def write_unit(unit: Unit, paths: list[str]) -> Path:
@@ -129,14 +117,16 @@ def cache_entry(unit: Unit, file: Path, command: list[str]) -> Path | None:
     return WORK / "passed" / digest(command, os.stat(command[0]).st_mtime, contents)
 
 
-def check(unit: Unit, paths: list[str], options: list[str]) -> str:
+def check(unit: Unit, paths: list[str]) -> str:
     """Checks `paths` as one unit, and returns the findings that lie in these files."""
     file = write_unit(unit, paths)
-    command = [find("clang-tidy"), "--quiet", "--warnings-as-errors=*", *options, str(file)]
+    command = [find("clang-tidy"), "--quiet", "--warnings-as-errors=*", str(file)]
     if not unit.limit_complexity:
         command.append("--checks=-readability-function-cognitive-complexity")
     command.append("--header-filter=^(" + "|".join(re.escape(str(ROOT / path)) for path in paths) + ")$")
     command += ["--", *unit.flags, "-w"]
+    if unit.target not in PROCESSORS.values():
+        command += library_options(unit.compiler)
     entry = cache_entry(unit, file, command)
     if entry and entry.exists():
         return ""
@@ -144,7 +134,7 @@ def check(unit: Unit, paths: list[str], options: list[str]) -> str:
     if "[clang-diagnostic-error]" in findings and len(paths) > 1:
         # The build may keep these files in separate units, in which case their private names can collide.
         half = len(paths) // 2
-        findings = "\n".join(filter(None, [check(unit, part, options) for part in (paths[:half], paths[half:])]))
+        findings = "\n".join(filter(None, [check(unit, part) for part in (paths[:half], paths[half:])]))
     if entry and not findings:
         entry.touch()
     return re.sub(r"(?m)^\d+ warnings? generated\.\n", "", findings)
@@ -152,7 +142,6 @@ def check(unit: Unit, paths: list[str], options: list[str]) -> str:
 
 def jobs(new: list[str], exempt: list[str]) -> list[Job]:
     """Returns one job per unit, largest first. The `exempt` files are checked without the complexity limit."""
-    new = [path for path in new if ROOT / path != PLUGIN_SOURCE]  # It needs the headers of LLVM.
     if not new and not exempt:
         return []
     commands = compile_commands()
@@ -166,6 +155,4 @@ def jobs(new: list[str], exempt: list[str]) -> list[Job]:
     for configuration in {path for unit in units for path in configurations(unit)}:
         (WORK / "units" / configuration).parent.mkdir(parents=True, exist_ok=True)
         (WORK / "units" / configuration).write_bytes((ROOT / configuration).read_bytes())
-    options = plugin_options(next(iter(units)).compiler)
-    return [partial(check, unit, paths, options)
-            for unit, paths in sorted(units.items(), key=lambda item: -len(item[1]))]
+    return [partial(check, unit, paths) for unit, paths in sorted(units.items(), key=lambda item: -len(item[1]))]

@@ -37,7 +37,7 @@ if [[ ! -e $prefix/lib/libboost_json.a ]]; then
   done
   chmod +x "$prefix"/bin/*
   echo '#include <boost/json/src.hpp>' > "$work/boost_json.cpp"
-  "$prefix/bin/c++" -std=c++20 -O0 -g0 -fno-sanitize=undefined -isystem "$prefix/include" \
+  "$prefix/bin/c++" -std=c++23 -O0 -g0 -fno-sanitize=undefined -isystem "$prefix/include" \
     -c "$work/boost_json.cpp" -o "$work/boost_json.o"
   "$prefix/bin/ar" rcs "$prefix/lib/libboost_json.a" "$work/boost_json.o"
 fi
@@ -56,7 +56,7 @@ Parser::~Parser() = default;
 bool Parser::HandleNextDocument(EventHandler&) { return false; }
 }
 END
-  "$prefix/bin/c++" -std=c++20 -O0 -g0 -fno-sanitize=undefined -isystem "$prefix/include" \
+  "$prefix/bin/c++" -std=c++23 -O0 -g0 -fno-sanitize=undefined -isystem "$prefix/include" \
     -c "$work/yaml.cpp" -o "$work/yaml.o"
   "$prefix/bin/ar" rcs "$prefix/lib/libyaml-cpp.a" "$work/yaml.o"
 fi

@@ -68,7 +68,7 @@ class ClassicBroadcast(unittest.TestCase):
         mistake = re.search(r"(?ms)^void pass_on.*?^}", (ROOT / "docs/broadcast/classic.md").read_text())[0]
 
         def compiled(function):
-            return subprocess.run([COMPILER, "-std=c++20", "-fsyntax-only", "-xc++", "-"], capture_output=True,
+            return subprocess.run([COMPILER, "-std=c++23", "-fsyntax-only", "-xc++", "-"], capture_output=True,
                                   input=f"{types}Batcher batcher_;\n{function}\n", text=True, check=False)
 
         self.assertRegex(compiled(mistake).stderr, "no member named .root.")

@@ -1,6 +1,6 @@
 # Installs the libraries, and builds projects against them with CMake's package and with pkg-config. The example of
 # docs/library/embedding.md needs no package but bruit's own.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 include("${CMAKE_CURRENT_LIST_DIR}/outside_project.cmake")
 
 # The workbench finds nothing wrong with the program.
@@ -47,7 +47,7 @@ file(GLOB_RECURSE headers RELATIVE "${prefix}/include" "${prefix}/include/*.h")
 list(TRANSFORM headers REPLACE "(.+)" "#include \"\\1\"\n")
 string(JOIN "" all ${headers})
 file(WRITE "${WORK}/all.cpp" "${all}")
-run("${CXX}" -std=c++20 -fsyntax-only "-I${prefix}/include" "${WORK}/all.cpp")
+run("${CXX}" -std=c++23 -fsyntax-only "-I${prefix}/include" "${WORK}/all.cpp")
 
 run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${SOURCE}/tests/package/embedding" -B "${WORK}/embedding"
     "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" ${plain}

@@ -1,5 +1,5 @@
 # Builds bruit as a part of another project, with FetchContent.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 include("${CMAKE_CURRENT_LIST_DIR}/outside_project.cmake")
 
 # From a git URL, bruit::core needs only a compiler. The repository holds the working tree, with uncommitted changes.

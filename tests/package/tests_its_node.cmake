@@ -1,5 +1,5 @@
 # The example of docs/workbench/cpp/testing-nodes.md builds against the installed libraries, and passes its tests.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 include("${CMAKE_CURRENT_LIST_DIR}/outside_project.cmake")
 
 run("${CMAKE_COMMAND}" --install "${BUILD}" --prefix "${prefix}" --component library)

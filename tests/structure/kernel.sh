@@ -7,7 +7,7 @@ set -euo pipefail
 readonly source=$1 compiler=$2
 readonly core=$source/bruit/core
 
-headers=$("$compiler" -std=c++20 -I"$source" -MM "$core"/anti_entropy/*.cpp)
+headers=$("$compiler" -std=c++23 -I"$source" -MM "$core"/anti_entropy/*.cpp)
 if grep -oE '[^ ]*/strategies/[^ ]*' <<< "$headers"; then
   echo "The kernel includes the headers above. It must work without the fast path." >&2
   exit 1

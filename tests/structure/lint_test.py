@@ -11,10 +11,9 @@ from pathlib import Path
 
 SOURCE = Path(__file__).resolve().parents[2]
 ESLINT = "build/lint/eslint"
-PLUGINS = "build/lint/plugins"
 EXEMPT = "tests/browser/report_test.py"  # Has flake8 findings.
 
-CMAKE_LISTS = """cmake_minimum_required(VERSION 3.25)
+CMAKE_LISTS = """cmake_minimum_required(VERSION 4.4)
 project(planted CXX)
 file(GLOB sources CONFIGURE_DEPENDS src/*.cpp)
 add_library(planted ${sources})
@@ -55,13 +54,11 @@ class LintTest(unittest.TestCase):
         self.addCleanup(directory.cleanup)
         self.root = Path(directory.name).resolve()
         for path in (".ci/run", ".clang-format", ".clang-tidy", "scripts/lint", "scripts/packages",
-                     "scripts/setup.bash", EXEMPT):
+                     "scripts/setup.bash", "scripts/toolchain.bash", EXEMPT):
             (self.root / path).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(SOURCE / path, self.root / path)
         shutil.copytree(SOURCE / "scripts/linting", self.root / "scripts/linting")
         shutil.copytree(SOURCE / ESLINT, self.root / ESLINT, symlinks=True)
-        if (SOURCE / PLUGINS).exists():
-            shutil.copytree(SOURCE / PLUGINS, self.root / PLUGINS)
         self.write({"CMakeLists.txt": CMAKE_LISTS, "check": "#!/bin/sh\necho the tests ran\n", **CLEAN})
         (self.root / "check").chmod(0o755)
 

@@ -57,7 +57,7 @@ class Languages(Case):
     def test_random_device_in_a_static_program(self):
         compiler = shutil.which(languages.TOOLS["C++"]) or self.skipTest("C++ is not installed")
         program = self.directory / "static"
-        if subprocess.run([compiler, "-std=c++17", "-static", "-s", "-pthread", "-o", program, NODES / "gossip.cpp"],
+        if subprocess.run([compiler, "-std=c++23", "-static", "-s", "-pthread", "-o", program, NODES / "gossip.cpp"],
                           capture_output=True).returncode != 0:
             self.skipTest("the compiler cannot link statically")
         self.check(["--bin", program])

@@ -200,7 +200,7 @@ class Raft(Findings):
         timer = "void reset_timer() { "
         source = (WRONG_NODES / "raft.cpp").read_text()
         self.assertIn(timer, source)
-        subprocess.run([os.environ["CXX"], "-std=c++20", "-x", "c++", "-", "-o", self.directory / "raft"],
+        subprocess.run([os.environ["CXX"], "-std=c++23", "-x", "c++", "-", "-o", self.directory / "raft"],
                        input=source.replace(timer, timer + statement), text=True, check=True)
         return self.directory / "raft"
 

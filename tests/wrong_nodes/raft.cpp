@@ -1,6 +1,6 @@
 // A small Raft node for Maelstrom's lin-kv workload, with classic bugs that a flag switches on.
 //
-//     c++ -std=c++20 -O2 -o raft raft.cpp
+//     c++ -std=c++23 -O2 -o raft raft.cpp
 //     raft [--timeout MS] [--data DIR] [--sync] [--bug NAME] [--list-bugs]
 //
 // The election timeout is drawn from MS to twice MS. Followers forward requests to the leader, and

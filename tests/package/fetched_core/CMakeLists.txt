@@ -1,6 +1,6 @@
 # A project that fetches bruit from a git URL for bruit::core alone, and sets no build type. WITH_NODE adds a
 # program that uses the node library.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(fetched_core LANGUAGES CXX)
 set(own_build_type "${CMAKE_BUILD_TYPE}")
 

@@ -1,5 +1,5 @@
 # Stands in for vcpkg, as far as our port needs it: cmake -DWORK=... -DPORT=.../portfile.cmake -P vcpkg.cmake
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 set(CURRENT_PACKAGES_DIR "${WORK}/packages")
 
 function(run)

@@ -1,8 +1,9 @@
 # The simulator as a WebAssembly module: a project of its own, since a CMake build has one compiler.
 # The target `playground` of the main build configures and builds it.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(bruit_playground LANGUAGES CXX)
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_FLAGS_RELEASE -DNDEBUG)  # clang gives what is linked with -O to wasm-opt, and Debian's is too old
 
