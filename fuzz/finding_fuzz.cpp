@@ -32,7 +32,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   try {
     require(to_text(workbench::parse_finding(written)) == written);
   } catch (const std::invalid_argument& error) {
-    require(std::string_view(error.what()).find("the end of the load") != std::string_view::npos);
+    require(std::string_view(error.what()).contains("the end of the load"));
   }
   return 0;
 }

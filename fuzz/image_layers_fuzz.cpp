@@ -45,7 +45,7 @@ struct Scratch {
   std::string outside() const {
     std::string text;
     for (fs::recursive_directory_iterator entry(top); entry != end(entry); ++entry) {
-      struct stat status {};
+      struct stat status{};
       require(::lstat(entry->path().c_str(), &status) == 0);
       if (entry->path() == root) {
         entry.disable_recursion_pending();
@@ -115,7 +115,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   require(scratch.outside() == before);
   for (const fs::directory_entry& entry : fs::recursive_directory_iterator(scratch.root)) {
-    struct stat status {};
+    struct stat status{};
     require(::lstat(entry.path().c_str(), &status) == 0);
     require((status.st_mode & (S_ISUID | S_ISGID)) == 0 && (status.st_mode & S_IRUSR) != 0);
     require(!S_ISCHR(status.st_mode) && !S_ISBLK(status.st_mode));

@@ -52,7 +52,7 @@ class ForeignReport : public testing::Test {
                      const std::string& expected = reason) const {
     EXPECT_THAT(run("check", arguments).err, HasSubstr(expected));
     EXPECT_THAT(run("explain", arguments).out, HasSubstr(expected));
-    EXPECT_TRUE(page_of(arguments, page).find(expected) != std::string::npos) << page;
+    EXPECT_TRUE(page_of(arguments, page).contains(expected)) << page;
   }
 
  private:
@@ -64,8 +64,7 @@ TEST_F(ForeignReport, TakesTheDirectoryOfAJepsenRunAndItsNameInTheStore) {
   write("store/db/1/results.edn", "{:linear {:valid? false}, :valid? false}");
   expect_reason({path("store/db/1")}, "store/db/1/report.html");
   expect_reason({"db/1", "--store", path("store")}, "store/db/1/report.html");
-  EXPECT_TRUE(page_of({path("store/db/1")}, "store/db/1/report.html").find("<title>lin-kv") !=
-              std::string::npos);
+  EXPECT_TRUE(page_of({path("store/db/1")}, "store/db/1/report.html").contains("<title>lin-kv"));
 }
 
 TEST_F(ForeignReport, IgnoresUnreadableResults) {
@@ -124,7 +123,7 @@ TEST_F(ForeignReport, StatesBothVerdictsIfTheyDiffer) {
   write("run/results.edn", "{:valid? true}");
   const std::string both = "The stored verdict is valid. The verdict of bruit's check is INVALID";
   EXPECT_THAT(run("explain", {path("run")}).out, AllOf(HasSubstr(both), HasSubstr(reason)));
-  EXPECT_TRUE(page_of({path("run")}, "run/report.html").find(both) != std::string::npos);
+  EXPECT_TRUE(page_of({path("run")}, "run/report.html").contains(both));
   write("run/results.edn", "{:valid? false}");
   EXPECT_THAT(run("explain", {path("run")}).out, Not(HasSubstr("differ")));
 }
@@ -134,14 +133,14 @@ TEST_F(ForeignReport, SaysThatARunOfAnUnknownWorkloadWasNotChecked) {
   write("run/results.edn", "{:valid? false}");
   EXPECT_THAT(run("explain", {path("run")}).out,
               AllOf(HasSubstr("stored verdict is INVALID"), HasSubstr("did not check")));
-  EXPECT_TRUE(page_of({path("run")}, "run/report.html").find("did not check") != std::string::npos);
+  EXPECT_TRUE(page_of({path("run")}, "run/report.html").contains("did not check"));
 }
 
 TEST_F(ForeignReport, StillTakesATraceButNotWithTheFlagsOfACheck) {
   const std::string trace =
       write("x.jsonl", R"({"at":0,"event":"start","workload":"broadcast","nodes":["n0"]})"
                        "\n");
-  EXPECT_TRUE(page_of({trace}, "x.html").find("\"has_trace\":true") != std::string::npos);
+  EXPECT_TRUE(page_of({trace}, "x.html").contains("\"has_trace\":true"));
   const Finished finished = run("report", {trace, "--complete"});
   EXPECT_EQ(finished.code, 254);
   EXPECT_THAT(finished.err, HasSubstr("--complete: needs a history"));
@@ -149,8 +148,7 @@ TEST_F(ForeignReport, StillTakesATraceButNotWithTheFlagsOfACheck) {
 
 TEST_F(ForeignReport, WritesThePageElsewhereButNeverOverItsInput) {
   const std::string history = write("h.edn", stale_read);
-  EXPECT_TRUE(page_of({history, "-o", path("page.html")}, "page.html").find(reason) !=
-              std::string::npos);
+  EXPECT_TRUE(page_of({history, "-o", path("page.html")}, "page.html").contains(reason));
   fs::create_symlink(path("nowhere"), path("link"));
   for (const std::string& output : {history, path("link")}) {
     EXPECT_EQ(run("report", {history, "-o", output}).code, 254);

@@ -63,9 +63,7 @@ TEST_F(JournalCheckpoints, AChangeOfAnyOneFieldIsStored) {
       [](Checkpoint& all) { all.logs[0].checksum = ~std::uint64_t{0}; },
       [](Checkpoint& all) { all.logs[0].link.incarnation = 6; },
       [](Checkpoint& all) { all.logs[0].link.count = 77; },
-      [](Checkpoint& all) {
-        all.logs[0].anchors = {{2, 11}, {5, ~std::uint64_t{1}}};
-      },
+      [](Checkpoint& all) { all.logs[0].anchors = {{2, 11}, {5, ~std::uint64_t{1}}}; },
       [](Checkpoint& all) { all.logs[0].anchors[1].checksum = 12; },
       [](Checkpoint& all) { all.logs[0].anchors.clear(); },
       [](Checkpoint& all) { all.latest_own = own; },

@@ -117,9 +117,8 @@ TEST_P(ReleasedFiles, APowerCutLeavesTheOldFormatOrTheWholeFirstWrite) {
     TestDisk disk;
     install(GetParam(), &disk);
     disk.cut_at(step);
-    has_finished = error_of([&] {
-                     open(GetParam(), disk.name()).append({&added, 1});
-                   }) == "no error";
+    has_finished =
+        error_of([&] { open(GetParam(), disk.name()).append({&added, 1}); }) == "no error";
     disk.power_on(step);
     JournalFile journal = open(GetParam(), disk.name());
     const bool has_write = journal.read().size() == GetParam().entries + 1;

@@ -192,8 +192,7 @@ TEST(Coroutine, TasksThatEndAtOnceDoNotFillTheStack) {
 
 Task<> hold(Node& node, int& destroyed, bool& ended) {
   const Tracker tracker(destroyed);
-  json::object body{{"type", "get"}};
-  co_await node.call("n2", body, 1s);
+  co_await node.call("n2", json::object{{"type", "get"}}, 1s);
   ended = true;
 }
 

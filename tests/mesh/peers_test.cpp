@@ -53,7 +53,9 @@ TEST_F(MeshTest, RefusesAWrongKeyAndAForeignClusterAndLogsEachOnce) {
 }
 
 TEST_F(MeshTest, ACopiedDataDirectoryTakesANewId) {
-  { const Mesh first(options(nullptr, "a")); }
+  {
+    const Mesh first(options(nullptr, "a"));
+  }
   std::filesystem::copy(directory / "a", directory / "copy");
   const Mesh a(options(nullptr, "a"));
   const MemberId id = a.status().id;

@@ -29,7 +29,7 @@ bool finds_it() {
     const SimulationResult result = simulate(options);
     for (const Violation& violation : result.invariants.told) {
       for (const char* words : {"published after it", "values of its peers", "confirmed copies"}) {
-        if (violation.what.find(words) == std::string::npos) continue;
+        if (!violation.what.contains(words)) continue;
         fmt::print("seed {}: {}\n", options.test.seed, describe(violation));
         return true;
       }

@@ -163,10 +163,10 @@ TEST_F(ApplicationHunt, EachKindOfReplyHasAnOutageAndADelayBeforeOtherPacketsHav
   kinds = {FaultKind::kill, FaultKind::stop, FaultKind::pause, FaultKind::partition};
   std::vector<std::string> struck;
   for (const std::string& aim : aims()) {
-    if (aim.find(" packet ") == std::string::npos) continue;
+    if (!aim.contains(" packet ")) continue;
     const bool is_outage = aim.starts_with("kill") || aim.starts_with("stop");
     struck.push_back((is_outage ? "down" : "delay") + aim.substr(aim.rfind(' ')) +
-                     (aim.find(" to ") == std::string::npos ? "" : " reply"));
+                     (!aim.contains(" to ") ? "" : " reply"));
   }
   struck.resize(6);
   EXPECT_THAT(struck, testing::UnorderedElementsAre("down INSERT reply", "delay INSERT reply",

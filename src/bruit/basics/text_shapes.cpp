@@ -54,7 +54,7 @@ std::string first_words_of(std::string_view bytes) {
   bytes = bytes.substr(0, bytes_examined);
   std::string words;
   if (looks_random(bytes)) return words;
-  while (!bytes.empty() && words.find(' ') == std::string::npos) {
+  while (!bytes.empty() && !words.contains(' ')) {
     const auto size = static_cast<std::size_t>(
         std::ranges::find_if_not(bytes, is_ascii_letter_or_digit) - bytes.begin());
     const std::string_view word = bytes.substr(0, size);

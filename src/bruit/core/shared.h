@@ -32,8 +32,6 @@ class Shared {
     return *this;
   }
   ~Shared() {
-    // clang-tidy 16 overlooks that Block begins with one reference.
-    // NOLINTNEXTLINE(clang-analyzer-core.uninitialized.Assign)
     if (block_ != nullptr && --block_->references == 0) delete block_;
   }
 

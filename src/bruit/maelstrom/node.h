@@ -131,8 +131,7 @@ class Node {
   }
 
   // The same for coroutines: sends now, and gives something to await, which also throws what rpc()
-  // would. g++ 12 miscompiles braces inside of a co_await expression; give the message a name
-  // first, typed or not.
+  // would.
   Call call(std::string_view dest, const json::object& body, Duration timeout);
   template <TypedMessage T>
   Call call(std::string_view dest, const T& message, Duration timeout) {

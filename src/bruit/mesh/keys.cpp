@@ -47,7 +47,7 @@ std::string read_key_text(const std::filesystem::path& path) {
     throw Error("The key file " + path.string() + " is larger than 64 KiB. Check its path.");
   }
   if (text.starts_with("\xef\xbb\xbf")) text.erase(0, 3);
-  std::ranges::replace(text, '\r', text.find('\n') == std::string::npos ? '\n' : ' ');
+  std::ranges::replace(text, '\r', text.contains('\n') ? ' ' : '\n');
   return text;
 }
 

@@ -36,10 +36,6 @@ constexpr auto neutral_words = std::to_array<std::string_view>(
      "node", "info",    "debug",   "trace",    "null",  "nil",    "none",
      "some", "array",   "object",  "u"});
 
-bool is_one_of(std::span<const std::string_view> words, std::string_view word) {
-  return std::ranges::find(words, word) != words.end();
-}
-
 bool is_decimal_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_whole_number(std::string_view word) {
   return !word.empty() && std::ranges::all_of(word, is_decimal_digit);
@@ -88,9 +84,9 @@ class EntryContent {
     if (is_cut_off_ && !all.empty()) all.pop_back();  // It may be half of a word.
     for (std::size_t i = 0; i < all.size(); ++i) {
       const std::string_view word = all[i];
-      if (is_one_of(transfer_words, word)) {
+      if (std::ranges::contains(transfer_words, word)) {
         has_verb_ = true;
-      } else if (!is_one_of(neutral_words, word) && !is_client_name(word) &&
+      } else if (!std::ranges::contains(neutral_words, word) && !is_client_name(word) &&
                  !(i > 0 && all[i - 1] == "id" && is_whole_number(word))) {
         words_.push_back(word);
       }
@@ -103,16 +99,14 @@ class EntryContent {
   EntryContent& operator=(const EntryContent&) = delete;
 
   // Without a verb, "commit 5" may report an action, and "{commit: 5}" a state.
-  bool may_be_echo() const {
-    return has_verb_ || (has_brace_ && text_.find("type") != std::string::npos);
-  }
+  bool may_be_echo() const { return has_verb_ || (has_brace_ && text_.contains("type")); }
   // A line such as "Received", which announces a message on the next line.
   bool is_heading() const { return has_verb_ && !has_brace_ && words_.empty(); }
 
   bool echoes(const RunRecord& record, std::size_t index) const {
     const Message& message = record.messages[index];
     const std::string type = ascii_lower(record.types[message.type].name);
-    if (!is_cut_off_ && text_.find(type) == std::string::npos) return false;
+    if (!is_cut_off_ && !text_.contains(type)) return false;
     const std::string_view body = record.body_of(index);
     std::string source = ascii_lower(body);
     for (const std::uint32_t end : {message.from, message.to}) {
@@ -120,7 +114,7 @@ class EntryContent {
       if (end != a_client) source += ascii_lower(" " + record.nodes[end] + " " + record.nodes[end]);
     }
     if (is_cut_off(body)) return fits_beginning(source + " " + type);
-    const auto is_absent = [&](std::string_view word) { return source.find(word) == source.npos; };
+    const auto is_absent = [&](std::string_view word) { return !source.contains(word); };
     if (body.empty() || std::ranges::any_of(words_, is_absent)) return false;
     Words available = split_into_words(source);
     std::ranges::sort(available, std::greater<>());
@@ -146,7 +140,7 @@ class EntryContent {
     const char* const close = text_.data() + (is_cut_off_ ? text_.size() : text_.rfind('}') + 1);
     return std::ranges::all_of(words_, [&](std::string_view word) {
       const bool is_inside = open < word.data() && word.data() < close;
-      return (is_inside && is_whole_number(word)) || source.find(word) != std::string::npos;
+      return (is_inside && is_whole_number(word)) || source.contains(word);
     });
   }
 

@@ -112,7 +112,7 @@ std::vector<HuntCondition> conditions_of(const HuntCase& test) {
   for (const TimedFault& timed : test.scenario.faults) {
     auto condition = condition_of(timed.fault, test);
     if (!condition) continue;
-    if (std::find(conditions.begin(), conditions.end(), *condition) != conditions.end()) continue;
+    if (std::ranges::contains(conditions, *condition)) continue;
     conditions.push_back(*std::move(condition));
   }
   // Conditions are kinds of faults, and a cut with further effects includes the plain kind.
@@ -135,7 +135,7 @@ std::vector<HuntCondition> conditions_of(const HuntCase& test) {
 std::vector<std::string> challenges_of(Workload workload) {
   std::vector<std::string> names;
   for (const SeriesChallenge& challenge : series()) {
-    const bool is_second_run = challenge.name.find(' ') != std::string_view::npos;
+    const bool is_second_run = challenge.name.contains(' ');
     if (challenge.options.load.workload == workload && !is_second_run) {
       names.emplace_back(challenge.name);
     }

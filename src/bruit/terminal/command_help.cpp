@@ -54,7 +54,7 @@ FlagHelp describe_flag(const CLI::Option& option, const HelpGuide& guide) {
   if (option.get_items_expected_max() > 0) describe_value(option, guide, flag);
   std::vector<std::string> details;
   const auto is_described = [&](const std::string& choice) {
-    return flag.description.find(choice) != std::string::npos;
+    return flag.description.contains(choice);
   };
   if (!std::ranges::all_of(flag.choices, is_described)) {
     details.push_back(fmt::format("One of {}.", fmt::join(flag.choices, ", ")));
@@ -108,7 +108,7 @@ FlagPlace place_of(const CLI::Option& option, std::string_view common_flags,
 
 std::string FlagHelp::text() const {
   if (details.empty()) return description;
-  const bool has_items = description.find('\n') != std::string::npos;
+  const bool has_items = description.contains('\n');
   return description + (has_items ? "\n" : ". ") + details;
 }
 

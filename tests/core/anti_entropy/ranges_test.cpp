@@ -48,6 +48,7 @@ Disk finished_origins(std::size_t count) {
 // One value of each of 25 members, in origins that follow their finished ones.
 std::vector<AgedEntry> live_entries(std::uint64_t sequence) {
   std::vector<AgedEntry> entries;
+  entries.reserve(25);
   for (std::uint32_t member = 0; member < 25; ++member) {
     entries.push_back({{{NodeId{member + 100, member}, 1ULL << 53}, sequence, Value("v")}});
   }

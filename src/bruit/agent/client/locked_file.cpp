@@ -18,7 +18,7 @@ constexpr off_t owner_byte = 0;
 constexpr off_t command_byte = 1;
 
 struct flock lock_of(off_t byte) {
-  struct flock lock {};
+  struct flock lock{};
   lock.l_type = F_WRLCK;
   lock.l_whence = SEEK_SET;
   lock.l_start = byte;

@@ -79,7 +79,7 @@ class KeyWatcher final : public Watcher {
       return state_.record(key, value);
     }
     // The command would get the key up to that byte, which is another key.
-    if (key.find('\0') != std::string::npos) {
+    if (key.contains('\0')) {
       return report(
           fmt::format("skipping the key \"{}\", because no environment variable can hold "
                       "a zero byte. Use --all for such keys",

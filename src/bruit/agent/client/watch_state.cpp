@@ -59,7 +59,7 @@ void WatchState::load() {
         "{} is not the state of a watcher: it does not start with \"{}\". Name a new file", path_,
         trimmed(state_format)));
   }
-  if (header.find('\r') != std::string_view::npos) {
+  if (header.contains('\r')) {
     throw std::runtime_error(
         fmt::format("the lines of the state {} end in CR. Convert them to LF", path_));
   }

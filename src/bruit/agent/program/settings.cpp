@@ -35,7 +35,7 @@ std::size_t size_value(Text text) {
 // or include a port, so it stays as it is and the mesh refuses it.
 std::string with_port(Text address, std::string_view port) {
   const std::string_view host = trimmed(address);
-  const bool has_colon = host.find(':') != std::string_view::npos && !host.ends_with(']');
+  const bool has_colon = host.contains(':') && !host.ends_with(']');
   if (has_colon || host.find_first_not_of("0123456789") == std::string_view::npos) return address;
   return fmt::format("{}:{}", host, port);
 }

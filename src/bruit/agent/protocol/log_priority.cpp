@@ -15,7 +15,7 @@ namespace {
 // compare it with the stream.
 bool is_error_stream_journal() {
   const char* const named = std::getenv("JOURNAL_STREAM");
-  struct stat stream {};
+  struct stat stream{};
   return named != nullptr && ::fstat(STDERR_FILENO, &stream) == 0 &&
          fmt::format("{}:{}", stream.st_dev, stream.st_ino) == named;
 }

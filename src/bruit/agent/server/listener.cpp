@@ -30,7 +30,7 @@ std::string endpoint_text(const Tcp::endpoint& endpoint) {
 }
 
 void remove_stale_socket(asio::io_context& context, const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   if (::lstat(path.c_str(), &status) != 0) return;
   if (!S_ISSOCK(status.st_mode)) {
     throw std::runtime_error(

@@ -44,8 +44,7 @@ bool is_reserved_host(const std::string& name) {
 bool is_alias_of_host(std::string_view name) {
   constexpr std::size_t size_max = 253;  // as in DNS
   return name.size() <= size_max && std::ranges::any_of(name, is_plain_letter) &&
-         !name.starts_with('.') && !name.ends_with('.') &&
-         name.find("..") == std::string_view::npos &&
+         !name.starts_with('.') && !name.ends_with('.') && !name.contains("..") &&
          std::ranges::all_of(name, [](char c) { return is_of_host_name(c) || c == '.'; });
 }
 

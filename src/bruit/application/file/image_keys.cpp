@@ -38,7 +38,7 @@ char first_shell_operator(std::string_view text) {
       if (letter == quote) quote = 0;
     } else if (letter == '"' || letter == '\'') {
       quote = letter;
-    } else if (std::string_view("$&|;<>`").find(letter) != std::string_view::npos) {
+    } else if (std::string_view("$&|;<>`").contains(letter)) {
       return letter;
     }
   }

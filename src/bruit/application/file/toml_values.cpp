@@ -76,7 +76,7 @@ toml::table parse_toml(std::string_view text) {
     if (std::ranges::any_of(line, workbench::is_continuation)) {
       remedy += ". Quotes and spaces outside a text must be ASCII";
     }
-    if (error.description().find("redefine") != std::string_view::npos) {
+    if (error.description().contains("redefine")) {
       remedy = "Give each key and each [table] only once";
     }
     refuse_entry(number, fmt::format("invalid TOML in `{}`: {}. {}", excerpt(line),

@@ -105,7 +105,7 @@ std::optional<CachedImage> ImageCache::find_alias(const std::string& alias) cons
 
 // Any write to the file changes its time of change, which no program can set.
 CachedImage ImageCache::get_file(const fs::path& file, const std::string& name) const {
-  struct stat status {};
+  struct stat status{};
   if (::stat(file.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
     throw std::runtime_error(
         fmt::format("{} is not a file. Write it with `docker save --output FILE IMAGE`",

@@ -490,7 +490,7 @@ class ComposeReader : ComposeValues {
     volumes_.leave_out(mounts_, name);
     for (const ComposeMount& mount : mounts_) {
       if (!mount.is_bind || mount.target.starts_with(first_scripts_directory) ||
-          result.command.find(mount.source) != std::string::npos)
+          result.command.contains(mount.source))
         continue;
       leave_out(name, fmt::format("the mount at {}. The database does not read {}",
                                   excerpt(mount.target), excerpt(mount.source)));

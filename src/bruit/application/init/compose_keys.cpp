@@ -58,7 +58,7 @@ std::string unfollowed_form_of(const Yaml& volume) {
     return fmt::format("the mount of the type `{}` at {}", workbench::excerpt(type), target);
   }
   const std::string options = volume.text.substr(volume.text.rfind(':') + 1);
-  const bool has_nocopy = ("," + options + ",").find(",nocopy,") != std::string::npos;
+  const bool has_nocopy = ("," + options + ",").contains(",nocopy,");
   return has_nocopy ? "the option `nocopy` of a volume" : "";
 }
 

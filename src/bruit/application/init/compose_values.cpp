@@ -168,7 +168,7 @@ void ComposeValues::read_environment(const std::string& name, const Yaml& servic
     const std::string text = text_of(*item, marks);
     const std::size_t sign = text.find('=');
     const std::string variable = draft_.references.resolved(text.substr(0, sign));
-    if (variable.find('=') != std::string::npos) {
+    if (variable.contains('=')) {
       leave_out(name, fmt::format("the variable in line {} of {}, whose name and value come from "
                                   "one other variable",
                                   item->line.number, workbench::excerpt(item->line.file)));

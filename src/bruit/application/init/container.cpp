@@ -75,7 +75,7 @@ std::string with_known_variables(std::string_view text, const Variables& variabl
 // A value with another variable, such as an addition to PATH, describes the image and not this
 // machine.
 void read_variables(const std::vector<std::string>& words, Variables& variables) {
-  const bool is_old_form = words.size() == 2 && words.front().find('=') == std::string::npos;
+  const bool is_old_form = words.size() == 2 && !words.front().contains('=');
   for (const std::string& word : is_old_form ? std::vector{words[0] + "=" + words[1]} : words) {
     const std::size_t sign = word.find('=');
     if (sign == std::string::npos || word.find('$') < word.size() || word.starts_with("PATH="))
@@ -109,7 +109,7 @@ struct ImageBuild {
   bool is_file(const fs::path& source) const {
     std::error_code ignored;
     if (fs::exists(project / source, ignored)) return !fs::is_directory(project / source, ignored);
-    return source.has_extension() || source.string().find('*') != std::string::npos;
+    return source.has_extension() || source.string().contains('*');
   }
 };
 

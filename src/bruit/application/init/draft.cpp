@@ -34,8 +34,8 @@ std::string toml_string(std::string_view text) {
 // A script is easier to read and to edit without escapes.
 std::string toml_command(const std::string& text) {
   const auto is_plain = [](char c) { return c == '\n' || (c >= ' ' && c <= '~'); };
-  const bool is_script = text.ends_with('\n') && text.find("'''") == std::string::npos &&
-                         std::ranges::all_of(text, is_plain);
+  const bool is_script =
+      text.ends_with('\n') && !text.contains("'''") && std::ranges::all_of(text, is_plain);
   return is_script ? "'''\n" + text + "'''" : toml_string(text);
 }
 
@@ -248,11 +248,7 @@ std::string ApplicationDraft::name_for(const std::string& wanted) {
   if (is_free(wanted)) return wanted;
   std::string base = wanted.substr(0, host_name_size_max - 2 * room_for_suffix);
   std::ranges::replace_if(
-      base,
-      [](char c) {
-        return !is_name_of_service({std::array{'a', c}.data(), 2});
-      },
-      '-');
+      base, [](char c) { return !is_name_of_service({std::array{'a', c}.data(), 2}); }, '-');
   if (!is_free(base)) base = "app-" + base;
   std::string name = base;
   for (int number = 2; !is_free(name); ++number) name = fmt::format("{}-{}", base, number);
@@ -287,7 +283,7 @@ void ApplicationDraft::expect_programs_of(const std::string& command,
                                           const std::filesystem::path& working_directory) {
   for (const std::string& program : programs_of(command)) {
     const bool exists =
-        program.find('/') == std::string::npos
+        !program.contains('/')
             ? is_installed(program)
             : ::access((directory / working_directory / program).c_str(), X_OK) == 0;
     if (!exists) missing_programs.insert(workbench::excerpt(program));

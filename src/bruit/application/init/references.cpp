@@ -44,11 +44,7 @@ std::string to_text(const TextPart& part) {
 std::string References::add(const Reference& reference) {
   std::string base = "INIT_" + reference.variable;
   std::ranges::replace_if(
-      base,
-      [](char c) {
-        return !is_variable_of_shell(std::string{'_', c});
-      },
-      '_');
+      base, [](char c) { return !is_variable_of_shell(std::string{'_', c}); }, '_');
   std::string name = base;
   for (int number = 2; by_name_.try_emplace(name, reference).first->second != reference; ++number) {
     name = fmt::format("{}_{}", base, number);
@@ -67,7 +63,7 @@ std::string References::resolved(std::string_view text) const {
 Variables References::needed_by(std::string_view command) const {
   Variables variables;
   for (const auto& [name, reference] : by_name_) {
-    if (command.find("${" + name + "}") == std::string_view::npos) continue;
+    if (!command.contains("${" + name + "}")) continue;
     variables[name] = to_text({TextPart::Kind::mark, name});
   }
   return variables;

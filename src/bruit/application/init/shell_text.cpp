@@ -15,9 +15,7 @@ namespace {
 
 constexpr std::string_view blanks = " \t\n";
 
-bool is_among(char letter, std::string_view letters) {
-  return letters.find(letter) != std::string_view::npos;
-}
+bool is_among(char letter, std::string_view letters) { return letters.contains(letter); }
 
 // Removes the first word from `text`, which begins with it. It ends at one of `ends`.
 std::string take_word(std::string_view& text, std::string_view ends) {
@@ -130,7 +128,7 @@ std::vector<std::string> programs_of(std::string_view command) {
                                 "done",  "for",    "}",      "wait", "exit", "trap", "ulimit",
                                 "umask", "unset",  "source", "case", "esac"};
   const auto is_prefix = [&](const std::string& word) {
-    return std::ranges::count(prefixes, word) > 0 || word.find('=') != std::string::npos;
+    return std::ranges::count(prefixes, word) > 0 || word.contains('=');
   };
   std::vector<std::string> programs;
   std::vector<std::vector<std::string>> commands;

@@ -142,18 +142,16 @@ Checker bank_checker() {
 }
 
 Checker mutex_checker() {
-  return {.name = "mutex",
-          .operations = {"acquire", "release"},
-          .keys = Keys::of_values,
-          .compared = {"acquire", "release"},
-          .idle = "No acquire or release succeeded, so nothing was compared",
-          .fit =
-              [](const Survey& survey) {
-                return possible_if(survey.has({"acquire", "release"}));
-              },
-          .check = check_mutex,
-          .cover = cover_mutex,
-          .has_pictures = true};
+  return {
+      .name = "mutex",
+      .operations = {"acquire", "release"},
+      .keys = Keys::of_values,
+      .compared = {"acquire", "release"},
+      .idle = "No acquire or release succeeded, so nothing was compared",
+      .fit = [](const Survey& survey) { return possible_if(survey.has({"acquire", "release"})); },
+      .check = check_mutex,
+      .cover = cover_mutex,
+      .has_pictures = true};
 }
 
 Checker queue_checker() {

@@ -56,10 +56,7 @@ Checker lin_kv_checker() {
           .synonyms = {{"get", "read"}, {"put", "write"}},
           .keys = Keys::of_registers,
           .flags = {"--initial-value"},
-          .fit =
-              [](const Survey& survey) {
-                return clear_if(survey.has({"write", "cas"}));
-              },
+          .fit = [](const Survey& survey) { return clear_if(survey.has({"write", "cas"})); },
           .describe_lookalike = describe_register_lookalike,
           .check = check_registers,
           .prove = check_registers,

@@ -101,9 +101,7 @@ class ArgumentChecker {
     return found.empty() ? nullptr : found.front();
   }
 
-  bool is_long_flag(const std::string& name) const {
-    return std::find(flags_.begin(), flags_.end(), name) != flags_.end();
-  }
+  bool is_long_flag(const std::string& name) const { return std::ranges::contains(flags_, name); }
 
   // "-wecho" and "-nnode1" are short flags with values. "-nemesis" and "-nemsis" are not.
   void check_single_dash(const std::string& word) const {

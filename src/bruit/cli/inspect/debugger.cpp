@@ -57,7 +57,7 @@ Processes selected_processes(const InspectRequest& request, const workbench::Ins
   const bool is_id = std::ranges::any_of(all, has_id);
   Processes selected = all;
   std::erase_if(selected, [&](const sandbox::ProcessEntry& each) {
-    return is_id ? !has_id(each) : each.command.find(request.process) == std::string::npos;
+    return is_id ? !has_id(each) : !each.command.contains(request.process);
   });
   if (selected.empty()) {
     throw std::invalid_argument(

@@ -1,5 +1,7 @@
 #include "bruit/core/anti_entropy/publisher.h"
 
+#include <algorithm>
+
 #include "bruit/core/coverage_mark.h"
 
 namespace bruit::core::anti_entropy {
@@ -62,7 +64,7 @@ void Publisher::observe(const Origin& origin, std::uint64_t count, std::uint64_t
 }
 
 bool Publisher::is_writing(const Origin& origin) const {
-  return std::ranges::find(writing_, origin, &Writing::origin) != writing_.end();
+  return std::ranges::contains(writing_, origin, &Writing::origin);
 }
 
 }  // namespace bruit::core::anti_entropy

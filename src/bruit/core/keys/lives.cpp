@@ -68,7 +68,7 @@ const PackedRow* Lives::shown(KeyRows rows, Time now, Duration wall_offset) {
   return best;
 }
 
-std::size_t Lives::largest(KeyRows rows, Time Life::*end) const {
+std::size_t Lives::largest(KeyRows rows, Time Life::* end) const {
   if (is_plain(rows)) return rows[0].row->bytes();
   std::size_t bytes = 0;
   for (const Slot& slot : rows) {

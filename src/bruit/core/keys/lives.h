@@ -108,7 +108,7 @@ class Lives {
     return shown(rows, counted_.running, counted_.wall_offset());
   }
   // The size of the largest value whose `end` lies ahead.
-  std::size_t largest(KeyRows rows, Time Life::*end) const;
+  std::size_t largest(KeyRows rows, Time Life::* end) const;
   bool tally(KeyRows rows, Direction direction);
   void list_deadlines(const PackedRow& row, Direction direction);
   Moment moment_at(Time now) const;

@@ -51,7 +51,7 @@ std::filesystem::path path_of_descriptor(int descriptor) {
 bool sync_file_system(int descriptor) { return ::syncfs(descriptor) == 0; }
 
 std::optional<LockHolder> lock_holder(const std::filesystem::path& file) {
-  struct stat status {};
+  struct stat status{};
   if (::stat(file.c_str(), &status) != 0) return std::nullopt;
   std::ifstream locks("/proc/locks");
   for (std::string line; std::getline(locks, line);) {

@@ -217,7 +217,7 @@ bool has_armed_timer(const std::string& process, const SystemCall& call) {
        at = watched.find(mark, at + mark.size())) {
     const std::string one = read_proc_file(info + std::to_string(std::atoi(&watched[at + 4])));
     if (is_armed_timer(one)) return true;
-    if (one.find(mark) != std::string::npos) return has_armed_timer(process);  // epoll in epoll
+    if (one.contains(mark)) return has_armed_timer(process);  // epoll in epoll
   }
   return false;
 }

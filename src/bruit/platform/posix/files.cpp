@@ -37,8 +37,8 @@ fs::path search_path(const std::string& name) {
 void set_invocation_name(const char* name) {
   const std::string word = name == nullptr ? "" : name;
   std::error_code ignored;
-  located_executable() = fs::canonical(
-      word.find('/') == std::string::npos ? search_path(word) : fs::path(word), ignored);
+  located_executable() =
+      fs::canonical(word.contains('/') ? fs::path(word) : search_path(word), ignored);
 }
 
 fs::path executable_path() {

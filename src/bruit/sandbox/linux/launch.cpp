@@ -94,7 +94,7 @@ void adapt_environment(std::vector<std::string>& variables, LaunchOptions& optio
   std::erase_if(variables, [&](const std::string& variable) {
     const std::string_view name = name_of(variable);
     return (options.has_network && (name.ends_with("_proxy") || name.ends_with("_PROXY"))) ||
-           std::ranges::find(options.environment, name, name_of) != options.environment.end();
+           std::ranges::contains(options.environment, name, name_of);
   });
   variables.insert(variables.end(), options.environment.begin(), options.environment.end());
 }

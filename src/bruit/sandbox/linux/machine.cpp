@@ -73,7 +73,7 @@ std::optional<Namespaces> namespaces_for(const std::optional<Sandbox::Host>& hos
 struct stat create_append_only_file(const std::string& path) {
   constexpr mode_t for_all = 0666;
   const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, for_all));
-  struct stat status {};
+  struct stat status{};
   if (!file.is_open() || ::fstat(file.get(), &status) != 0) throw_error("cannot create " + path);
   ::fchmod(file.get(), for_all);
   return status;
@@ -189,7 +189,7 @@ void Machine::date_own_directories() {
   std::vector<std::string> fresh{Namespaces::temporary_directory, host_mount_directory};
   fresh.insert(fresh.end(), host_private_directories.begin(), host_private_directories.end());
   for (const std::string& path : fresh) {
-    struct stat directory {};
+    struct stat directory{};
     if (::stat(threads.front().tracee.proc_path("root" + path).c_str(), &directory) != 0) continue;
     times.note_creation(directory, wall_time());
   }
@@ -262,7 +262,7 @@ void Machine::note_input() {
 
 void Machine::note(Incident::Kind kind, std::string what) {
   Incident incident{kind, std::move(what)};
-  if (std::find(incidents.begin(), incidents.end(), incident) != incidents.end()) return;
+  if (std::ranges::contains(incidents, incident)) return;
   incidents.push_back(std::move(incident));
 }
 

@@ -17,7 +17,7 @@ namespace bruit::sandbox {
 namespace {
 
 long file_system_of(const std::string& path) {
-  struct statfs system {};
+  struct statfs system{};
   ::statfs(path.c_str(), &system);
   return system.f_type;
 }
@@ -61,7 +61,7 @@ OpenFile open_file_of(const Machine& machine, Thread& thread, int descriptor) {
   auto& known = thread.process->files;
   if (const auto found = known.find(descriptor); found != known.end()) return found->second;
   const std::string path = thread.tracee.link_of(descriptor);
-  struct stat status {};
+  struct stat status{};
   if (::stat(path.c_str(), &status) != 0) return {};
   OpenFile file{.kind = kind_of_file(machine, path, status), .inode = id_of(status)};
   file.is_named_pipe = file.kind == FileKind::pipe && is_named_pipe(path);
@@ -89,13 +89,13 @@ Word flags_of_file(Thread& thread, int descriptor) {
 }
 
 bool is_named_pipe(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   return ::stat(path.c_str(), &status) == 0 && S_ISFIFO(status.st_mode) &&
          file_system_of(path) != PIPEFS_MAGIC;
 }
 
 void forget_open_file(Machine& machine, Thread& thread) {
-  struct stat status {};
+  struct stat status{};
   if (::stat(thread.tracee.link_of(thread.tracee.int_arg(0)).c_str(), &status) != 0) return;
   for (Process& process : machine.processes) {
     std::erase_if(process.files,

@@ -115,7 +115,7 @@ bool can_hide_counter() { return can_trap_counter(); }
 
 std::optional<std::string> namespace_obstacle(const std::string& used_words) {
   for (const std::string hidden : host_private_directories) {
-    if ((" " + used_words).find(" " + hidden + "/") == std::string::npos) continue;
+    if (!(" " + used_words).contains(" " + hidden + "/")) continue;
     return "the test uses " + hidden + ", which a fixed path would hide";
   }
   try {
@@ -144,7 +144,7 @@ Tracer::ChangedInputs Tracer::changed_inputs() const {
   const Neighbourhood& seen = state_->neighbourhood;
   std::set<std::pair<dev_t, ino_t>> outputs;  // A file may have several paths.
   for (const std::string& path : seen.output_files) {
-    struct stat file {};
+    struct stat file{};
     if (::stat(path.c_str(), &file) == 0) outputs.emplace(file.st_dev, file.st_ino);
   }
   const std::pair created(state_->created.tv_sec, state_->created.tv_nsec);
@@ -156,7 +156,7 @@ Tracer::ChangedInputs Tracer::changed_inputs() const {
   ChangedInputs changed;
   for (const std::string& path : seen.input_files) {
     if (path.starts_with("/sys/")) continue;  // its files are dated by their first use
-    struct stat file {};
+    struct stat file{};
     if (::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode) || file.st_size == 0) continue;
     if (!is_new(file.st_ctim) || seen.append_only_files.contains(id_of(file))) continue;
     if (caches.contain(path)) continue;

@@ -58,7 +58,7 @@ void SpinDetector::note_output(Effort& effort) {
 }
 
 void SpinDetector::note_read(const std::string& path, std::uint64_t offset) {
-  struct stat file {};
+  struct stat file{};
   if (::stat(path.c_str(), &file) != 0 || std::cmp_greater(offset, file.st_size)) return;
   const std::pair modified(file.st_mtim.tv_sec, file.st_mtim.tv_nsec);
   if (modified >= std::pair(started_.tv_sec, started_.tv_nsec)) return;

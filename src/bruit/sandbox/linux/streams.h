@@ -44,7 +44,7 @@ class Streams {
   Receiver on_stderr_;
   Descriptor added_output_;
   Receiver on_added_output_;
-  struct stat input_file_ {};
+  struct stat input_file_{};
   std::string queued_;
   std::size_t fed_ = 0;  // the bytes of `queued_` that were written
   std::uint64_t drained_stdout_size_ = 0;

@@ -33,7 +33,7 @@ void spread_sync_error(Machine& machine, const Thread& thread, FileId file) {
       continue;
     }
     for (const std::filesystem::path& link : entries_of(other.tracee.proc_path("fd"))) {
-      struct stat status {};
+      struct stat status{};
       if (::stat(link.c_str(), &status) != 0 || id_of(status) != file) continue;
       other.process->sync_errors[std::stoi(link.filename())] = file;
     }

@@ -64,8 +64,7 @@ bool obeys_sa_restart(const Thread& thread) {
       SYS_poll,       SYS_ppoll,       SYS_select,          SYS_pselect6,
       SYS_epoll_wait, SYS_epoll_pwait, epoll_pwait2_number, SYS_rt_sigtimedwait};
   return thread.wait != Wait::sleep && thread.deadline.time == never &&
-         std::find(never_restarted.begin(), never_restarted.end(), thread.tracee.number()) ==
-             never_restarted.end();
+         !std::ranges::contains(never_restarted, thread.tracee.number());
 }
 
 bool waits_for_futex_lock(const Thread& thread) {

@@ -99,7 +99,7 @@ Watchdog::Watchdog(std::function<bool()> should_stop) : should_stop_(std::move(s
   sigemptyset(&tick_);
   sigaddset(&tick_, tick_signal());
   ::pthread_sigmask(SIG_BLOCK, &tick_, &previous_mask_);
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = [](int) { has_ticked = 1; };
   ::sigaction(tick_signal(), &action, &previous_action_);
   const itimerspec period{{0, tick_nanoseconds}, {0, tick_nanoseconds}};

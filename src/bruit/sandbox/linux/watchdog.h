@@ -64,7 +64,7 @@ class Watchdog {
   int timer_ = 0;
   sigset_t tick_{};
   sigset_t previous_mask_{};
-  struct sigaction previous_action_ {};
+  struct sigaction previous_action_{};
   std::optional<cpu_set_t> previous_cpus_;
 };
 

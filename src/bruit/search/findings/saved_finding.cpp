@@ -49,15 +49,13 @@ bool is_name_letter(char c) {
 
 std::string violation_name_of(const FailureKey& key) {
   std::string name = key.kind;
-  std::ranges::replace_if(
-      name, [](char c) { return !is_name_letter(c); }, '-');
+  std::ranges::replace_if(name, [](char c) { return !is_name_letter(c); }, '-');
   return name;
 }
 
 std::string printable(std::string_view text) {
   std::string result(text);
-  std::ranges::replace_if(
-      result, [](char c) { return c < ' ' || c > '~'; }, '?');
+  std::ranges::replace_if(result, [](char c) { return c < ' ' || c > '~'; }, '?');
   return result;
 }
 
@@ -74,7 +72,7 @@ std::string first_sentence_without_paths(std::string_view why) {
   std::vector<std::string> words = split_flags(why);
   bool is_target = false;
   for (std::string& word : words) {
-    if (!is_target && word.size() > 1 && word.find('/') != std::string::npos) word = "<path>";
+    if (!is_target && word.size() > 1 && word.contains('/')) word = "<path>";
     is_target = opens_request(word);
   }
   std::string sentence = printable(fmt::to_string(fmt::join(words, " ")));
@@ -140,7 +138,7 @@ class FindingParser {
       ++number;
       if (line.empty()) continue;
       last_line_ = number;
-      if (line.find('\x1b') != std::string_view::npos) {
+      if (line.contains('\x1b')) {
         fail(number,
              "the line has the colour codes of a terminal. Use the file that `bruit hunt` "
              "wrote, instead of a copy of the screen");
@@ -152,7 +150,7 @@ class FindingParser {
         read_comment(trim(line.substr(1)), number);
       } else if (!fields_.empty()) {
         check_start_of_schedule(line, number);
-      } else if (line.find("\"hunt_part\"") != std::string_view::npos) {
+      } else if (line.contains("\"hunt_part\"")) {
         fail(number, "this is a part of a search. `bruit hunt merge` writes the finding in it");
       } else {
         fail(number, fmt::format("expected \"# finding: {}\" before \"{}\". `bruit hunt` writes a "

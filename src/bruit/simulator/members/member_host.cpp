@@ -413,7 +413,7 @@ void MemberHost::send(std::uint32_t node, core::Send message, std::vector<std::s
     peer = connections_.listener(address);
     if (!peer || *peer == node || machines_[*peer].latest_id != message.to) {
       connections_.note_trouble(node, message.to);
-      const bool is_new = std::ranges::find(dials, address) == dials.end();
+      const bool is_new = !std::ranges::contains(dials, address);
       if (peer && *peer != node && is_new) dials.emplace_back(address);
       return;
     }

@@ -54,7 +54,7 @@ void MemberHost::write_keys(std::uint32_t node, Time now) {
       touches_.emplace(row->tag(), number);
       issued.target = number_of(*writer.find(name, clock));
     }
-    if (before[i].operation) issued.staged = *before[i].operation;
+    if (before[i].operation) issued.staged = before[i].operation;
     process.key_calls.back().push_back(number);
     context_.on_member(node, issued, now);
   }

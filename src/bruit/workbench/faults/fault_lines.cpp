@@ -384,7 +384,7 @@ class FaultReader {
   HostLink host_link(Words words) const {
     expect(words[1] == "->", "HOST -> HOST");
     for (const std::string_view name : {words[0], words[2]}) {
-      if (name.find(',') != std::string_view::npos) {
+      if (name.contains(',')) {
         fail(fmt::format("{} are several hosts; expected one of them", name));
       }
     }

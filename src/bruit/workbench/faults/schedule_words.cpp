@@ -50,7 +50,7 @@ std::string schedule_word_of_path(std::string_view path) {
   constexpr std::string_view special = "%#;,";
   std::string word;
   for (const char letter : path) {
-    const bool is_plain = letter > ' ' && letter <= '~' && special.find(letter) == special.npos;
+    const bool is_plain = letter > ' ' && letter <= '~' && !special.contains(letter);
     word += is_plain ? std::string(1, letter)
                      : fmt::format("%{:02X}", static_cast<unsigned char>(letter));
   }

@@ -19,9 +19,7 @@ std::string last_words_of(const CommandRun& run) {
 
 // The logs around the faults are quoted too, and often have the whole stack trace already.
 std::string quote_of_exit(const ApplicationFindings& verdict, const CommandRun& run) {
-  const auto has_message = [&](const QuotedLine& line) {
-    return line.text.find(run.message) != std::string::npos;
-  };
+  const auto has_message = [&](const QuotedLine& line) { return line.text.contains(run.message); };
   if (run.message.empty()) return run.quote.empty() ? " Its output is empty." : "";
   if (std::ranges::any_of(verdict.evidence.application->story.logs_around_faults(), has_message)) {
     return last_words_of(run);

@@ -60,7 +60,7 @@ std::optional<char> guess_latency_delimiter(std::string_view text) {
     std::string_view line = take_line(text);
     line = line.substr(0, line.find('#'));
     for (std::size_t i = 0; i < delimiters.size() && !line.empty(); ++i) {
-      if (line.find(delimiters[i]) != std::string_view::npos) ++lines[i];
+      if (line.contains(delimiters[i])) ++lines[i];
     }
   }
   const auto best =

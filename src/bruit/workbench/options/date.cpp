@@ -39,7 +39,7 @@ class DateParser {
   }
 
   bool take_one_of(std::string_view characters) {
-    if (rest_.empty() || characters.find(rest_.front()) == std::string_view::npos) return false;
+    if (rest_.empty() || !characters.contains(rest_.front())) return false;
     rest_.remove_prefix(1);
     return true;
   }

@@ -47,7 +47,7 @@ std::map<std::size_t, std::string> plain_numbers_in(std::string_view text) {
     return at < text.size() && text[at] >= '0' && text[at] <= '9';
   };
   const auto joins = [&](std::size_t sign, std::size_t beyond) {
-    return is_digit(beyond) && std::string_view(".,:-/").find(text[sign]) != std::string_view::npos;
+    return is_digit(beyond) && std::string_view(".,:-/").contains(text[sign]);
   };
   std::map<std::size_t, std::string> numbers;
   for (std::size_t begin = 0, end = 0, place = 0; begin < text.size(); begin = ++end, ++place) {

@@ -20,7 +20,7 @@ bool is_of_message_word(char c) {
 }
 
 bool is_listed_in(std::string_view words, const std::string& word) {
-  return words.find(" " + word + " ") != std::string_view::npos;
+  return words.contains(" " + word + " ");
 }
 
 // The errors that RFC 9110 and RFC 6585 define.
@@ -56,7 +56,7 @@ class MessageShaper {
         take_word();
       } else if (!take_list()) {
         // Comparisons tell assertions apart. Other signs mostly join the parts of a value.
-        if (std::string_view("<>=!").find(text_[at_]) != std::string_view::npos) {
+        if (std::string_view("<>=!").contains(text_[at_])) {
           words_.emplace_back(1, text_[at_]);
         }
         ++at_;
@@ -89,7 +89,7 @@ class MessageShaper {
     const bool is_tag =
         !inside.empty() && inside.find_first_of(",'\"") == std::string::npos &&
         (is_capital(inside.front()) || (at_ > 0 && text_.substr(end).starts_with("]>")));
-    if (open == '{' ? inside.find(':') != std::string::npos : is_tag) return false;
+    if (open == '{' ? inside.contains(':') : is_tag) return false;
     add_value();
     at_ = end + 1;
     return true;

@@ -34,7 +34,7 @@ void VirtualTimeReport::add(std::span<const SandboxHost::NodeIncident> incidents
                             std::span<const std::string> node_names) {
   std::vector<sandbox::Incident> told;
   for (const auto& first : incidents) {
-    if (std::find(told.begin(), told.end(), first.incident) != told.end()) continue;
+    if (std::ranges::contains(told, first.incident)) continue;
     told.push_back(first.incident);
     std::vector<std::string> names;
     for (const auto& each : incidents) {

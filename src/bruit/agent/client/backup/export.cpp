@@ -37,7 +37,7 @@ void check_target(const std::string& path) {
   if (path.ends_with(".gz") || path.ends_with(".zst")) {
     throw std::runtime_error("an export is not compressed. Run: bruit-agent export | gzip > FILE");
   }
-  if (path.find('*') != std::string::npos) {
+  if (path.contains('*')) {
     throw std::runtime_error(
         fmt::format("\"{}\" would be the name of the file. Select keys with --match", path));
   }

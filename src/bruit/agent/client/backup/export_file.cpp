@@ -16,7 +16,7 @@
 namespace bruit::agent {
 
 ExportFile::ExportFile(const std::string& path) : title_(path.empty() ? "standard output" : path) {
-  struct stat status {};
+  struct stat status{};
   if (path.empty() || path == "/dev/stdout") {
     file_ = Descriptor(::dup(STDOUT_FILENO));
   } else if (::stat(path.c_str(), &status) == 0 && !S_ISREG(status.st_mode)) {

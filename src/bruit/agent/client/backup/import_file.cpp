@@ -28,7 +28,7 @@ bool is_start_of_key_line(std::string_view line) {
 ImportFile::ImportFile(const std::string& path)
     : title_(path.empty() ? "standard input" : path),
       file_(path.empty() ? ::dup(STDIN_FILENO) : ::open(path.c_str(), O_RDONLY)) {
-  struct stat status {};
+  struct stat status{};
   if (!file_.is_open() || ::fstat(file_.get(), &status) != 0) fail("read");
   if (::isatty(file_.get()) != 0) report("reading one key per line; Ctrl-D ends the input");
   if (S_ISREG(status.st_mode)) {

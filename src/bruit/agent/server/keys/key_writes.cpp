@@ -30,7 +30,7 @@ constexpr auto expiries = std::to_array<Expiry>({
     {"pxat", "", "pexpireat", 1, true},
 });
 
-const Expiry* find_expiry(std::string_view word, std::string_view Expiry::*name) {
+const Expiry* find_expiry(std::string_view word, std::string_view Expiry::* name) {
   const auto* found =
       std::ranges::find_if(expiries, [&](const Expiry& each) { return is_word(word, each.*name); });
   return found != expiries.end() ? found : nullptr;

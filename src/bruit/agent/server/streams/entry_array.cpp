@@ -35,7 +35,7 @@ mesh::Cursor id_argument(const mesh::Mesh& mesh, std::string_view text,
   // microseconds is lower. Only a number without a position can be a time in nanoseconds.
   constexpr std::uint64_t usual_run_min = std::uint64_t{1} << 60;
   const mesh::Cursor cursor = cursor_argument(text, missing_position);
-  const bool is_time = cursor.run < usual_run_min || text.find('-') == std::string_view::npos;
+  const bool is_time = cursor.run < usual_run_min || !text.contains('-');
   if (!is_time || cursor.run < run_min) return cursor;
   if (cursor.run >= mesh.start().run && cursor.run <= mesh.end().run) return cursor;
   throw CommandError(

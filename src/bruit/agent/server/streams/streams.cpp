@@ -207,6 +207,7 @@ void Streams::wake_readers() {
   if (has_gap) {
     for (const auto& [topic, sessions] : blocked_) groups.insert(&sessions);
   }
+  // NOLINTNEXTLINE(bugprone-nondeterministic-pointer-iteration-order): topics are independent.
   for (const auto* group : groups) {
     for (Session* session : *group) wake(*session, quiet_until);
   }

@@ -49,7 +49,7 @@ class LayerWriter {
     if (given.empty()) return;
     const std::string name = given.substr(given.rfind('/') + 1);
     // AUFS has kept its own data under such names.
-    if (name != opaque_whiteout && given.find("/.wh..wh.") != std::string::npos) return;
+    if (name != opaque_whiteout && given.contains("/.wh..wh.")) return;
     const std::string directory = resolve_directory(parent_in_root(given));
     if (name == opaque_whiteout) return remove_lower_entries(directory);
     if (!name.starts_with(whiteout_prefix)) return create(entry, directory + "/" + name);
@@ -70,7 +70,7 @@ class LayerWriter {
 
   // 0 if there is no such file.
   mode_t type_at(const std::string& path) const {
-    struct stat status {};
+    struct stat status{};
     return ::lstat((root_ + path).c_str(), &status) == 0 ? status.st_mode & S_IFMT : 0;
   }
 

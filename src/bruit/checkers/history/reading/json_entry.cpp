@@ -27,9 +27,7 @@ class JsonEntryRewriter {
   }
 
  private:
-  static bool is_separator(char c) {
-    return std::string_view(" \t\r\n,:[]{}\"").find(c) != std::string_view::npos;
-  }
+  static bool is_separator(char c) { return std::string_view(" \t\r\n,:[]{}\"").contains(c); }
   static bool is_decimal_digit(char c) { return c >= '0' && c <= '9'; }
 
   // Replaces the text up to `end` with `text`, which is not longer, and pads it with spaces.
@@ -94,8 +92,8 @@ class JsonEntryRewriter {
     std::string result = ":";
     for (const char c : name) {
       const bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-      const bool is_allowed = is_letter || is_decimal_digit(c) ||
-                              std::string_view("?_./").find(c) != std::string_view::npos;
+      const bool is_allowed =
+          is_letter || is_decimal_digit(c) || std::string_view("?_./").contains(c);
       result += is_allowed ? c : '-';
     }
     return result;

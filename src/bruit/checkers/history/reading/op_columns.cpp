@@ -105,8 +105,7 @@ void OpReader::take_error_column() {
   while (true) {
     const char* const end = text_.position();
     text_.skip_space();
-    if (text_.at_end() || is_at_row() ||
-        take_rest_of_line(text_).find("\t:") != std::string_view::npos) {
+    if (text_.at_end() || is_at_row() || take_rest_of_line(text_).contains("\t:")) {
       text_.go_to(end);
       break;
     }

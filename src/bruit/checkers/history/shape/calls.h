@@ -20,7 +20,7 @@ using OperationNames = std::vector<std::string_view>;
 enum class Pairs : std::uint8_t { may_have_keys, are_values };
 
 inline bool is_among(const OperationNames& names, std::string_view f) {
-  return std::find(names.begin(), names.end(), f) != names.end();
+  return std::ranges::contains(names, f);
 }
 
 inline bool is_client_success(const Op& op, std::string_view f) {

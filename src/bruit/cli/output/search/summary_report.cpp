@@ -28,7 +28,7 @@ bool has_kind(const RemarkKinds& kinds, std::string_view kind) {
 }
 
 bool tells_of_assertion(const Remarks::Example& example) {
-  return workbench::ascii_lower(example.text).find("assert") != std::string::npos;
+  return workbench::ascii_lower(example.text).contains("assert");
 }
 
 // Failed assertions come first, because a rare wrong result matters more than many refused

@@ -6,13 +6,7 @@
 #include "bruit/core/mix.h"
 
 namespace bruit::core::rounds {
-namespace {
-
-bool has(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::ranges::find(nodes, node) != nodes.end();
-}
-
-}  // namespace
+namespace {}  // namespace
 
 Peers::Peers(const RoundsOptions& options, const Ranking& members, std::uint64_t seed, Time start)
     : options_(options), members_(members), start_(start) {
@@ -300,7 +294,8 @@ std::vector<NodeId> Peers::review_suspicions() {
   std::vector<NodeId> targets;
   state_.has_followers = false;
   for (auto& [node, peer] : state_.peers) {
-    const bool is_wanted = is_root() || peer.follows() || has(state_.skipped, node);
+    const bool is_wanted =
+        is_root() || peer.follows() || std::ranges::contains(state_.skipped, node);
     if (peer.is_suspected() && (!members_.contains(node) || (has_hub && !is_wanted))) {
       peer.health = Peer::Health::doubted;
     }
@@ -312,8 +307,10 @@ std::vector<NodeId> Peers::review_suspicions() {
 
 std::optional<NodeId> Peers::find_bridge() const {
   for (const auto& [node, peer] : state_.peers) {
-    const bool may_bridge = node != hub() && (is_root() || has(state_.unreachable, node));
-    if (may_bridge && !peer.is_suspected() && peer.hub && has(state_.skipped, *peer.hub)) {
+    const bool may_bridge =
+        node != hub() && (is_root() || std::ranges::contains(state_.unreachable, node));
+    if (may_bridge && !peer.is_suspected() && peer.hub &&
+        std::ranges::contains(state_.skipped, *peer.hub)) {
       return node;
     }
   }
@@ -327,7 +324,8 @@ void Peers::update_search(Time now) {
     state_.unreachable = state_.bridge ? std::vector<NodeId>() : targets;
   } else {
     for (const NodeId node : state_.unreachable) {
-      if (node != self() && members_.contains(node) && !has(targets, node)) targets.push_back(node);
+      if (node != self() && members_.contains(node) && !std::ranges::contains(targets, node))
+        targets.push_back(node);
     }
     std::ranges::sort(targets);
   }

@@ -82,7 +82,7 @@ std::optional<Next> on_pretended_owner(Machine& machine, Thread& thread) {
 
 // For semctl(), shmctl() and msgctl(), whose buffer follows the command. Apache gives its semaphore
 // to www-data, and the user namespace of an ordinary user has no such id.
-template <typename Status, ipc_perm Status::*Permissions, int Command>
+template <typename Status, ipc_perm Status::* Permissions, int Command>
 std::optional<Next> on_pretended_owner_of_object(Machine& machine, Thread& thread) {
   Tracee& tracee = thread.tracee;
   const int command = tracee.int_arg(Command);

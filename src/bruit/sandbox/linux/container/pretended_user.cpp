@@ -11,7 +11,7 @@ PretendedUser PretendedUser::of(const Image& image) {
 }
 
 // Servers check that they cannot become root again, so the errors matter too.
-long PretendedUser::change(Triple PretendedUser::*kind, std::span<const id_t> arguments) {
+long PretendedUser::change(Triple PretendedUser::* kind, std::span<const id_t> arguments) {
   constexpr id_t unchanged = ~id_t{0};
   const Triple before = this->*kind;
   const bool is_single = arguments.size() == 1;

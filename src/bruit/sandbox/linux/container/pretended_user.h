@@ -26,7 +26,7 @@ struct PretendedUser {
   bool is_privileged() const { return users[effective] == 0 || keeps_capabilities; }
   // Does what setuid(), setreuid() or setresuid() does with these one, two or three arguments, or
   // the same for the groups. Returns 0 or a negative error.
-  long change(Triple PretendedUser::*kind, std::span<const id_t> arguments);
+  long change(Triple PretendedUser::* kind, std::span<const id_t> arguments);
   // Sets the owner that it sees of any file.
   void own(uid_t& user, gid_t& group) const {
     user = users[effective];

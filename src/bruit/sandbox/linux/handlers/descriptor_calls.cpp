@@ -78,7 +78,7 @@ Next on_copy(Machine& machine, Thread& thread) {
 
 // Runs a call that fills the structure in argument `index`, and translates the id in it.
 template <typename Structure>
-Next return_id_in(Machine& machine, Thread& thread, int index, pid_t Structure::*id) {
+Next return_id_in(Machine& machine, Thread& thread, int index, pid_t Structure::* id) {
   Tracee& tracee = thread.tracee;
   const long result = tracee.substitute(tracee.call());
   if (result == 0) {
@@ -147,7 +147,7 @@ Next on_setsockopt(Machine& machine, Thread& thread) {
   if (thread.tracee.int_arg(1) != SOL_SOCKET) return Next::run;
   if (name == SO_RCVTIMEO || name == SO_SNDTIMEO) {
     forget_open_file(machine, thread);
-  } else if (std::find(harmless.begin(), harmless.end(), name) == harmless.end()) {
+  } else if (!std::ranges::contains(harmless, name)) {
     return report(machine, thread, name_of_option(SOL_SOCKET, name));
   }
   return on_change(machine, thread);

@@ -115,7 +115,7 @@ off_t bytes_in_file_of_kernel(const std::string& link, off_t offset, off_t wante
 off_t size_of_copy(const Tracee& tracee, int source, Word offset_address, Word size) {
   const auto wanted = static_cast<off_t>(std::min<Word>(size, INT_MAX));
   const std::string link = tracee.link_of(source);
-  struct stat status {};
+  struct stat status{};
   if (::stat(link.c_str(), &status) != 0) return 0;
   if (tracee.number() == SYS_splice) {
     return S_ISFIFO(status.st_mode) ? std::min(bytes_in_pipe(link), wanted) : 0;

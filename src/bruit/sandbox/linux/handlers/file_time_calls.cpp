@@ -65,7 +65,7 @@ AfterCall on_extended_status(Machine& machine, Thread& thread) {
       if (const auto own = status_of_open_system_file(machine, id))
         shown = ExtendedStatus::of(*own);
     }
-    struct stat file {};
+    struct stat file{};
     file.st_dev = makedev(shown.device[0], shown.device[1]);
     file.st_ino = shown.inode;
     file.st_mode = shown.mode;
@@ -119,7 +119,7 @@ AfterCall on_dated_mapping_sync(Machine& machine, Thread& thread) {
   const Tracee& tracee = thread.tracee;
   std::ifstream maps(tracee.proc_path("maps"));
   for (std::string line; std::getline(maps, line);) {
-    if (line.find(" rw-s ") == std::string::npos) continue;
+    if (!line.contains(" rw-s ")) continue;
     Word from = 0;
     Word to = 0;
     char dash = 0;

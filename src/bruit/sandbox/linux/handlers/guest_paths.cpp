@@ -38,7 +38,7 @@ std::string path_of_own(const Descriptor& file) {
 }
 
 bool is_in_proc(const Descriptor& directory) {
-  struct statfs system {};
+  struct statfs system{};
   return ::fstatfs(directory.get(), &system) == 0 && system.f_type == PROC_SUPER_MAGIC;
 }
 
@@ -138,7 +138,7 @@ std::string absolute_path(const Tracee& tracee, int directory, const std::string
 
 std::optional<struct stat> status_of(const Machine& machine, const Thread& thread,
                                      const GuestPath& path) {
-  struct stat status {};
+  struct stat status{};
   if (path.text.empty() && path.directory != AT_FDCWD) {
     const std::string link = thread.tracee.link_of(path.directory);
     return ::stat(link.c_str(), &status) == 0 ? std::optional(status) : std::nullopt;

@@ -21,7 +21,7 @@ constexpr Nanos volume_lock_retry_interval = std::chrono::milliseconds(10);
 // A file without a name is shared only through descriptors.
 bool locks_own_file(const Machine& machine, const Tracee& tracee) {
   const std::string link = tracee.link_of(tracee.int_arg(0));
-  struct stat file {};
+  struct stat file{};
   if (::stat(link.c_str(), &file) != 0) return false;
   return file.st_nlink == 0 || machine.neighbourhood.append_only_files.contains(id_of(file)) ||
          machine.is_private(tracee.path_of(tracee.int_arg(0)));

@@ -27,7 +27,7 @@ Descriptor open_pipe_end(const std::string& path, int access) {
 // Most files are no pipe, which one call shows. The tracer would follow a link such as /dev/stdout
 // to its own file, so that shortcut does not apply there.
 Descriptor find_named_pipe(const Machine& machine, const Tracee& tracee, const GuestPath& path) {
-  struct stat status {};
+  struct stat status{};
   if (path.text.starts_with('/') && !is_of_kernel(path.text) &&
       ::stat(tracee.proc_path("root" + path.text).c_str(), &status) == 0 &&
       !S_ISFIFO(status.st_mode)) {
@@ -55,7 +55,7 @@ PipeState state_of_pipe(const Descriptor& reader) {
 bool has_writing_descriptor(const Thread& thread, FileId pipe) {
   return !thread.has_ended &&
          std::ranges::any_of(entries_of(thread.tracee.proc_path("fd")), [&](const auto& link) {
-           struct stat status {};
+           struct stat status{};
            return ::stat(link.c_str(), &status) == 0 && id_of(status) == pipe &&
                   (thread.tracee.flags_of(std::stoi(link.filename())) & O_ACCMODE) != O_RDONLY;
          });
@@ -108,7 +108,7 @@ std::optional<Next> open_named_pipe(Machine& machine, Thread& thread) {
   const OpenCall open(tracee);
   if ((open.flags & (O_PATH | O_DIRECTORY)) != 0) return std::nullopt;
   const Descriptor pipe = find_named_pipe(machine, tracee, open.path(tracee));
-  struct stat status {};
+  struct stat status{};
   if (!pipe.is_open() || ::fstat(pipe.get(), &status) != 0) return std::nullopt;
   const Tracee tracer(::getpid());
   const std::string link = tracer.link_of(pipe.get());

@@ -142,7 +142,7 @@ Next on_open(Machine& machine, Thread& thread) {
                                                      "/proc/loadavg"};
   Tracee& tracee = thread.tracee;
   const std::string path = tracee.read_path(tracee.arg(Index));
-  if (std::find(changing.begin(), changing.end(), path) != changing.end()) {
+  if (std::ranges::contains(changing, path)) {
     machine.note(Incident::Kind::outside, "read " + path);
   }
   if (const std::optional<Next> next = open_named_pipe(machine, thread)) return *next;

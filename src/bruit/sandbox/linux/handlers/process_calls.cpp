@@ -105,7 +105,7 @@ Next on_prctl(Machine& machine, Thread& thread) {
   if (option == PR_SET_DUMPABLE) return set_dumpable(machine, thread);
   if (option == PR_SET_PDEATHSIG) {
     thread.process->parent_death_signal = thread.tracee.int_arg(1);
-  } else if (std::find(harmless.begin(), harmless.end(), option) == harmless.end()) {
+  } else if (!std::ranges::contains(harmless, option)) {
     return report(machine, thread, "option " + std::to_string(option));
   }
   return Next::run;

@@ -54,7 +54,7 @@ void add_mapped_file(const Machine& machine, const Tracee& tracee, const std::st
   unsigned high = 0;
   unsigned low = 0;
   std::string path;
-  struct stat status {};
+  struct stat status{};
   fields >> access >> offset >> high >> dash >> low >> std::dec >> status.st_ino >> std::ws;
   status.st_dev = makedev(high, low);
   std::getline(fields, path);

@@ -39,7 +39,7 @@ struct stat status_in_etc(const Machine& machine, const std::string& path) {
   constexpr unsigned for_local_use = 241;  // Linux gives this major number to no driver.
   constexpr mode_t for_all = 0644;
   constexpr off_t sector_size = 512;
-  struct stat status {};
+  struct stat status{};
   status.st_dev = makedev(for_local_use, 0);
   status.st_ino =
       static_cast<ino_t>(std::ranges::find(files_of_etc, path) - files_of_etc.begin()) + 1;

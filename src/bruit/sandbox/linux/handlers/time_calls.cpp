@@ -65,9 +65,9 @@ Next on_getrusage(Machine& machine, Thread& thread) {
 
 // The machine is idle, and half of its memory is free.
 Next on_sysinfo(Machine& machine, Thread& thread) {
-  struct sysinfo real {};
+  struct sysinfo real{};
   ::sysinfo(&real);
-  struct sysinfo shown {};
+  struct sysinfo shown{};
   shown.uptime = machine.clock.read(CLOCK_MONOTONIC) / std::chrono::seconds(1);
   shown.totalram = real.totalram;
   shown.freeram = real.totalram / 2;

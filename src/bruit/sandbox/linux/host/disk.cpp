@@ -21,7 +21,7 @@ constexpr std::size_t remembered_deletions_max = 64;
 class WritableParent {
  public:
   explicit WritableParent(const std::string& path) : directory_(path.substr(0, path.rfind('/'))) {
-    struct stat status {};
+    struct stat status{};
     if (::stat(directory_.c_str(), &status) != 0 || (status.st_mode & S_IRWXU) == S_IRWXU) return;
     mode_ = status.st_mode;
     ::chmod(directory_.c_str(), status.st_mode | S_IRWXU);
@@ -54,7 +54,7 @@ DiskPlace Disk::place_of(const std::string& path) const {
 // changes. Setting the mode causes that copy, also of a file that cannot be opened for writing.
 Disk::FileRef Disk::track_name(const std::string& path) {
   const DiskPlace place = place_of(path);
-  struct stat status {};
+  struct stat status{};
   if (is_in_view(path) && ::lstat(place.path.c_str(), &status) == 0 && S_ISREG(status.st_mode) &&
       !files_.contains({true, id_of(status)})) {
     ::chmod(place.path.c_str(), status.st_mode);
@@ -63,7 +63,7 @@ Disk::FileRef Disk::track_name(const std::string& path) {
 }
 
 Disk::FileRef Disk::track(Descriptor handle, bool is_own_path) {
-  struct stat status {};
+  struct stat status{};
   if (!handle.is_open() || ::fstat(handle.get(), &status) != 0) return nullptr;
   const std::pair<bool, FileId> key(S_ISREG(status.st_mode), id_of(status));
   const auto found = files_.find(key);
@@ -190,7 +190,7 @@ void Disk::drop_settled_files() {
 }
 
 std::optional<off_t> Disk::length_at(const std::string& path) const {
-  struct stat status {};
+  struct stat status{};
   if (::lstat(place_of(path).path.c_str(), &status) != 0) return std::nullopt;
   return S_ISREG(status.st_mode) ? status.st_size : 0;
 }
@@ -278,7 +278,7 @@ void Disk::undo(const Change& change, FileTimes& times) const {
   if (!to.before) return;
   const FileId original = id_of(to.before->status());
   to.before->restore_at(target);
-  struct stat restored {};
+  struct stat restored{};
   if (::lstat(target.c_str(), &restored) == 0) times.note_copy(original, id_of(restored));
 }
 
@@ -287,7 +287,7 @@ std::map<std::string, FileId> Disk::regular_files() const {
   namespace fs = std::filesystem;
   std::map<std::string, FileId> files;
   const auto add = [&](const std::string& path) {
-    struct stat status {};
+    struct stat status{};
     if (::lstat(place_of(path).path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return;
     files.emplace(path, id_of(status));
   };

@@ -25,7 +25,7 @@ std::string own_link_of(const Descriptor& file) {
 Descriptor reopen_file(const Descriptor& file, int flags) {
   const std::string link = own_link_of(file);
   Descriptor opened = open_for_disk(link, flags);
-  struct stat status {};
+  struct stat status{};
   if (!opened.is_open() && errno == EACCES && ::fstat(file.get(), &status) == 0) {
     ::chmod(link.c_str(), status.st_mode | S_IRUSR | S_IWUSR);
     opened = open_for_disk(link, flags);
@@ -165,7 +165,7 @@ DiskFile::DiskFile(Descriptor handle) : descriptor_(std::move(handle)) {
 }
 
 struct stat DiskFile::status() const {
-  struct stat now {};
+  struct stat now{};
   ::fstat(descriptor_.get(), &now);
   return now;
 }

@@ -60,7 +60,7 @@ class Archive {
   // Returns whether it is a directory. No program listens on a socket any longer.
   bool pack_entry(const std::string& path, FileTimes& times) {
     const DiskPlace place = place_of(path);
-    struct stat file {};
+    struct stat file{};
     if (::lstat(place.path.c_str(), &file) != 0 || S_ISSOCK(file.st_mode)) return false;
     put_entry({file.st_mode, file.st_uid, file.st_gid, file.st_size, times.show(file).modification},
               path);
@@ -169,7 +169,7 @@ class Archive {
 
   // An overlay copies a directory of the machine up for any change, so only differences are set.
   static FileId set_attributes(const std::string& path, const ArchiveEntry& entry) {
-    struct stat file {};
+    struct stat file{};
     ::lstat(path.c_str(), &file);
     if (file.st_uid != entry.user || file.st_gid != entry.group) {
       [[maybe_unused]] const int ignored = ::lchown(path.c_str(), entry.user, entry.group);

@@ -19,7 +19,7 @@ std::set<dev_t> devices_of_kernel_files() {
   std::set<dev_t> devices;
   std::ifstream mounts("/proc/self/mountinfo");
   for (std::string line; std::getline(mounts, line);) {
-    const auto is_of_line = [&](std::string_view type) { return line.find(type) != line.npos; };
+    const auto is_of_line = [&](std::string_view type) { return line.contains(type); };
     if (std::ranges::none_of(types, is_of_line)) continue;
     std::string id;
     unsigned high = 0;
@@ -48,7 +48,7 @@ void FileTimes::begin(Now boot) {
 void FileTimes::adopt(const std::string& directory, Now now, bool has_copies) {
   namespace fs = std::filesystem;
   const auto date = [&](const fs::path& path, bool is_new) {
-    struct stat file {};
+    struct stat file{};
     if (::lstat(path.c_str(), &file) != 0) return;
     if (!is_new && files_.contains(id_of(file))) return;
     note_creation(file, now);
@@ -67,7 +67,7 @@ void FileTimes::adopt(const std::string& directory, Now now, bool has_copies) {
 
 void FileTimes::forget_files_in(const std::string& directory) {
   for (const auto& entry : std::filesystem::recursive_directory_iterator(directory)) {
-    struct stat file {};
+    struct stat file{};
     if (::lstat(entry.path().c_str(), &file) == 0) files_.erase(id_of(file));
   }
 }

@@ -20,7 +20,7 @@ constexpr std::size_t terminal_settings_size = 36;
 constexpr std::size_t terminal_settings_2_size = 44;
 
 bool is_append_only_writer(const Machine& machine, const Tracee& tracee, int descriptor) {
-  struct stat file {};
+  struct stat file{};
   return ::stat(tracee.link_of(descriptor).c_str(), &file) == 0 &&
          machine.neighbourhood.append_only_files.contains(id_of(file)) &&
          (tracee.flags_of(descriptor) & O_ACCMODE) != O_RDONLY;

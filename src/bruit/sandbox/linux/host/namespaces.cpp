@@ -42,7 +42,7 @@ void add_directories_of_run(std::vector<NamespaceStep>& steps) {
   std::vector<std::filesystem::path> paths = entries_of("/run");
   std::ranges::sort(paths);
   for (const std::filesystem::path& path : paths) {
-    struct stat real {};
+    struct stat real{};
     if (::lstat(path.c_str(), &real) != 0 || !S_ISDIR(real.st_mode)) continue;
     steps.push_back({"cannot create " + path.string(), [path, real] {
                        return make_directory(path.c_str(), real.st_mode, real.st_uid, real.st_gid);

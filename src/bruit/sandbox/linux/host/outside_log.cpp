@@ -25,8 +25,8 @@ namespace {
 // begins with the real files, so its paths count.
 std::string outside_path_of(const Machine& machine, const std::string& absolute) {
   // Nearly all paths are normal already, and splitting each one takes 2 % of a search.
-  const bool is_normal = absolute.find("//") == std::string::npos &&
-                         absolute.find("/.") == std::string::npos && absolute.starts_with('/');
+  const bool is_normal =
+      !absolute.contains("//") && !absolute.contains("/.") && absolute.starts_with('/');
   std::string path =
       is_normal ? absolute : std::filesystem::path(absolute).lexically_normal().string();
   while (path.size() > 1 && path.ends_with('/')) path.pop_back();
@@ -204,7 +204,7 @@ OutsideFiles OutsideLog::files(std::timespec began) const {
   CacheFinder caches(std::filesystem::current_path(ignored));
   OutsideFiles files;
   for (const auto& [path, use] : uses_) {
-    struct stat file {};
+    struct stat file{};
     if (!use.was_read || ::lstat(path.c_str(), &file) != 0 || S_ISDIR(file.st_mode)) continue;
     // A file that was opened for writing may never have been written.
     const bool has_changed = use.is_written && has_changed_since(file, began);

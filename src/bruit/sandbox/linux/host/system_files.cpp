@@ -26,7 +26,7 @@ std::string hosts_file(const Network& network) {
 
 // As sysinfo() reports it, half of the memory is free.
 std::string memory_file() {
-  struct sysinfo real {};
+  struct sysinfo real{};
   ::sysinfo(&real);
   const auto kilobytes = real.totalram * real.mem_unit / 1024;
   const std::string half = std::to_string(kilobytes / 2) + " kB\n";
@@ -65,7 +65,7 @@ bool is_statistic(const std::filesystem::path& path) {
   const std::filesystem::path directory = path.parent_path().filename();
   return !path.string().starts_with("/proc/sys/") &&
          (directory == "net" || directory == "pressure" ||
-          std::ranges::find(names, path.filename()) != names.end());
+          std::ranges::contains(names, path.filename()));
 }
 
 // `path` is /proc/net/NAME, or the same file of a process.

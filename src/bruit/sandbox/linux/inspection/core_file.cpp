@@ -53,7 +53,7 @@ std::vector<CoreMapping> readable_mappings_of(const Tracee& tracee) {
       Word size = 0;
       if (fields >> word >> size && size > 0) mappings.back().has_own_pages = true;
     } else if (line.starts_with("VmFlags:")) {
-      mappings.back().is_excluded = line.find(" dd") != std::string::npos;
+      mappings.back().is_excluded = line.contains(" dd");
     } else if (line.find('-') < line.find(' ')) {
       CoreMapping& mapping = mappings.emplace_back();
       char dash = 0;

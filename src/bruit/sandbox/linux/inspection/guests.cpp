@@ -19,7 +19,7 @@ namespace bruit::sandbox {
 namespace {
 
 bool is_callers_descriptor(const struct stat& file, int descriptor) {
-  struct stat own {};
+  struct stat own{};
   return ::fstat(descriptor, &own) == 0 && id_of(own) == id_of(file);
 }
 
@@ -82,7 +82,7 @@ void add_wait_of(const Thread& thread, UserWait& wait) {
   const dev_t controlling_terminal = makedev(5, 0);  // /dev/tty
   wait.for_more = wait.for_more || thread.deadline.time != never || thread.sync;
   for (const int descriptor : awaited_descriptors(thread)) {
-    struct stat file {};
+    struct stat file{};
     if (::stat(thread.tracee.link_of(descriptor).c_str(), &file) != 0) continue;
     if (is_callers_descriptor(file, STDIN_FILENO) || file.st_rdev == controlling_terminal) {
       wait.for_input = true;

@@ -4,6 +4,7 @@
 #include <arpa/nameser.h>
 
 #include <algorithm>
+#include <bit>
 #include <cctype>
 
 #include "bruit/sandbox/linux/network/addresses.h"
@@ -74,7 +75,7 @@ std::optional<DnsQuestion> question_in(std::string_view query) {
 }
 
 std::string reverse_name_of(SocketAddress address) {
-  if (!address.is_ipv6) return ip_text(__builtin_bswap32(address.ip)) + ".in-addr.arpa";
+  if (!address.is_ipv6) return ip_text(std::byteswap(address.ip)) + ".in-addr.arpa";
   constexpr std::string_view digits = "0123456789abcdef";
   std::string name = "ip6.arpa";
   for (const unsigned char byte : ipv6_of(address).s6_addr) {

@@ -28,7 +28,7 @@ bool date_at_epoch(const char* path) {
 
 // It is all zeros unless the file exists. A link in a directory above it counts as no file.
 struct stat status_below(const std::string& top, const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   std::error_code ignored;
   const std::filesystem::path whole = top + path;
   if (std::filesystem::canonical(whole, ignored) == whole) ::lstat(whole.c_str(), &status);
@@ -211,7 +211,7 @@ class ImagePlanner : PlanBuilder {
     });
     for (const TreeEntry& each : copy.entries()) {
       if (S_ISREG(each.status.st_mode)) plan_.copies.push_back(tree.top + "/" + each.path);
-      if (!S_ISDIR(each.status.st_mode) || each.path.find('/') != std::string::npos) continue;
+      if (!S_ISDIR(each.status.st_mode) || each.path.contains('/')) continue;
       add("cannot fill the volume at " + tree.top,
           [own = tree.upper + "/" + each.path] { return make_opaque(own.c_str()); });
     }

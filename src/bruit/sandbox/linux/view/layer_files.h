@@ -14,7 +14,7 @@ namespace bruit::sandbox {
 
 // It is all zeros if there is no such file.
 inline struct stat status_at(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   ::lstat(path.c_str(), &status);
   return status;
 }

@@ -16,7 +16,7 @@ namespace bruit::sandbox {
 
 struct TreeEntry {
   std::string path;  // relative to the top of the tree
-  struct stat status {};
+  struct stat status{};
   std::string link_target{};  // of a symbolic link
 };
 

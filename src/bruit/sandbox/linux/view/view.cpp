@@ -23,7 +23,7 @@ std::string path_through(const Descriptor& directory) {
 }
 
 bool is_writable_tree(const std::string& path) {
-  struct statvfs system {};
+  struct statvfs system{};
   return ::statvfs(path.c_str(), &system) == 0 && (system.f_flag & ST_RDONLY) == 0;
 }
 
@@ -33,7 +33,7 @@ bool is_private_mount(const Image::Mount& mount) {
 }
 
 std::uint64_t free_inodes_of(const Descriptor& tree) {
-  struct statvfs system {};
+  struct statvfs system{};
   ::fstatvfs(tree.get(), &system);
   return system.f_ffree;
 }
@@ -224,7 +224,7 @@ bool View::has_own_entry_in_tmp(const std::string& entry) const {
 }
 
 void View::expect_room(std::uint64_t bytes) const {
-  struct statvfs system {};
+  struct statvfs system{};
   ::fstatvfs(upper_.get(), &system);
   if ((system.f_blocks - system.f_bfree) * system.f_frsize + bytes <= private_bytes_max) return;
   throw TooManyChanges("exceeded the limit of " + std::to_string(private_bytes_max >> 30U) +

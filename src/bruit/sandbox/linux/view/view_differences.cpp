@@ -39,7 +39,7 @@ bool View::has_changed(const std::string& path_on_machine) const {
   if (path.empty()) return false;
   if (is_in_volume(path)) return S_ISREG(status_at(place_of(path).path).st_mode);
   std::string nearest = path;  // that the upper layer has
-  struct stat upper {};
+  struct stat upper{};
   while (::lstat(upper_path(nearest).c_str(), &upper) != 0) {
     nearest.erase(nearest.rfind('/'));
     if (nearest.empty()) return false;

@@ -97,7 +97,7 @@ class ViewPlanner : PlanBuilder {
 
   void own_with_parents(const std::filesystem::path& path) {
     std::error_code ignored;
-    struct stat real {};
+    struct stat real{};
     if (!path.has_relative_path() || std::filesystem::canonical(path, ignored) != path ||
         ::stat(path.c_str(), &real) != 0 || !S_ISDIR(real.st_mode)) {
       return;
@@ -109,7 +109,7 @@ class ViewPlanner : PlanBuilder {
   void make_empty(const std::filesystem::path& path) {
     std::filesystem::path parent = "/";
     for (const std::filesystem::path& name : path.parent_path().relative_path()) {
-      struct stat real {};
+      struct stat real{};
       const bool exists = ::stat((parent /= name).c_str(), &real) == 0;
       make(upper_tree + parent.string(), exists ? real.st_mode | S_IRWXU : usual_directory_mode,
            real.st_uid, real.st_gid);
@@ -126,7 +126,7 @@ class ViewPlanner : PlanBuilder {
       const std::string path = directory + "/" + entry.filename().string();
       if (path == "/proc" || path == "/sys" || path == "/dev" || path == "/run") continue;
       if (std::ranges::count(files_.volumes, path, &Volume::path) > 0) continue;
-      struct stat real {};
+      struct stat real{};
       if (::lstat(path.c_str(), &real) != 0) continue;
       if (S_ISLNK(real.st_mode)) place_link(path, real);
       if (S_ISREG(real.st_mode)) place_file(path, real);
@@ -221,7 +221,7 @@ bool has_user_namespace(const char* uid_map) {
   std::array<char, 64> text{};
   const Descriptor file(::open(uid_map, O_RDONLY | O_CLOEXEC));
   return ::read(file.get(), text.data(), text.size() - 1) > 0 &&
-         std::string_view(text.data()).find("4294967295") == std::string_view::npos;
+         !std::string_view(text.data()).contains("4294967295");
 }
 
 }  // namespace bruit::sandbox

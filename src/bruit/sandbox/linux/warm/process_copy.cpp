@@ -43,7 +43,7 @@ struct KernelState {
 // kernel.
 bool is_copied_flag(const std::string& flag) {
   constexpr std::string_view known = "rd wr ex sh mr mw me ms ac nr sd dd hg nh sr rr mg dw";
-  return known.find(flag) != std::string_view::npos;
+  return known.contains(flag);
 }
 
 MemoryRegion parse_region(const std::string& line) {
@@ -57,7 +57,7 @@ MemoryRegion parse_region(const std::string& line) {
       skipped >> std::ws;
   std::getline(words, region.path);
   region.size = end - region.address;
-  const auto has = [&](char right) { return rights.find(right) != std::string::npos; };
+  const auto has = [&](char right) { return rights.contains(right); };
   region.protection =
       (has('r') ? PROT_READ : 0) | (has('w') ? PROT_WRITE : 0) | (has('x') ? PROT_EXEC : 0);
   region.flags = has('s') ? MAP_SHARED : MAP_PRIVATE;

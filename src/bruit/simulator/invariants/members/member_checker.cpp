@@ -420,10 +420,12 @@ void MemberChecker::on(std::uint32_t node, const member_event::Reverted& event) 
 
 bool MemberChecker::has_accounted_for(std::uint32_t node, ElementId value) const {
   return value < values_.size() &&
-         std::ranges::any_of(values_[value].publications, [&](PublicationId id) {
-           const Account account = machines_[node].memory.account_of(id, ledger_[id]);
-           return account != Account::none && account != Account::rival;
-         });
+         std::ranges::any_of(
+             values_[value].publications,
+             [&](PublicationId id) {
+               const Account account = machines_[node].memory.account_of(id, ledger_[id]);
+               return account != Account::none && account != Account::rival;
+             });
 }
 
 MemberChecker::Witnesses MemberChecker::witnesses_of(PublicationId id) const {

@@ -130,8 +130,8 @@ void AssertionLog::end_line(std::uint32_t host, core::Time now) {
 }
 
 bool AssertionLog::take_line(std::uint32_t host, std::string_view line, core::Time now) {
-  const bool is_assertion = line.find(assertion_key) != std::string_view::npos;
-  if (!is_assertion && line.find(setup_key) == std::string_view::npos) return true;
+  const bool is_assertion = line.contains(assertion_key);
+  if (!is_assertion && !line.contains(setup_key)) return true;
   if (line.size() > line_bytes_max) return !is_assertion;
   const auto parsed =
       maelstrom::read_json(with_finite_numbers(line), maelstrom::InexactNumbers::kept_as_written);

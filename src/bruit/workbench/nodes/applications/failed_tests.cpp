@@ -18,10 +18,6 @@ namespace {
 constexpr std::size_t tracked_tests_max = 2000;
 constexpr std::string_view decimal_digits = "0123456789";
 
-bool has_part(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
-
 // The rest of the text after the first of these prefixes that it has.
 std::optional<std::string_view> rest_after(std::string_view text,
                                            std::initializer_list<std::string_view> prefixes) {
@@ -51,11 +47,11 @@ bool is_total_of_failures(std::string_view text) {
 // The name in a line of Surefire, of Gradle or of Vitest.
 std::optional<std::string_view> name_in_line_of_build(std::string_view text) {
   if (text.ends_with("<<< FAILURE!") || text.ends_with("<<< ERROR!")) {
-    if (has_part(text, "Tests run:")) return std::nullopt;
+    if (text.contains("Tests run:")) return std::nullopt;
     return trim(text.substr(0, text.find("Time elapsed")));
   }
   const bool is_failure = text.ends_with(" FAILED") || text.starts_with("FAIL ");
-  return is_failure && has_part(text, " > ") ? std::optional(text) : std::nullopt;
+  return is_failure && text.contains(" > ") ? std::optional(text) : std::nullopt;
 }
 
 }  // namespace
@@ -116,7 +112,7 @@ bool FailedTests::begin_test_of_rust(std::string_view text) {
   } else if (const auto rest = rest_after(text, {"---- "}); rest && text.ends_with(" ----")) {
     const std::string_view name = rest->substr(0, rest->find(" stdout"));
     begin(name, name, Awaited::error);
-  } else if (thread && has_part(text, " panicked at ") && text.ends_with(':')) {
+  } else if (thread && text.contains(" panicked at ") && text.ends_with(':')) {
     const std::string_view name = thread->substr(0, thread->find('\''));
     begin(name, name, Awaited::error, /*may_continue=*/true).awaited = Awaited::next_line;
   } else {
@@ -135,7 +131,7 @@ bool FailedTests::begin_nested_test(std::string_view text) {
   if (text == "\u2716 failing tests:") is_in_node_summary_ = true;
   const auto of_tap = rest_after(text, {"not ok"});
   const auto of_node = rest_after(text, {"\u2716 "});
-  if (of_tap ? has_part(text, "# TODO") : !of_node || of_node == "failing tests:") return false;
+  if (of_tap ? text.contains("# TODO") : !of_node || of_node == "failing tests:") return false;
   const std::string_view headline = of_tap ? text : without_duration(text);
   if (of_node && is_in_node_summary_ && indentation_ == 0) {
     const auto listed = std::ranges::find_if(tests_, [&](const Test& test) {
@@ -187,8 +183,8 @@ void FailedTests::add_log_of_go(std::string_view text) {
 
 // The summary at the end has the file of each test. With --tb=no or --tb=line, it has all there is.
 bool FailedTests::begin_test_of_pytest(std::string_view text) {
-  if (text.starts_with('=') && text.ends_with('=') && has_part(text, " ")) {
-    is_in_pytest_report_ = has_part(text, "= FAILURES =") || has_part(text, "= ERRORS =");
+  if (text.starts_with('=') && text.ends_with('=') && text.contains(" ")) {
+    is_in_pytest_report_ = text.contains("= FAILURES =") || text.contains("= ERRORS =");
   }
   const std::size_t first = text.find_first_not_of("_ ");
   if (is_in_pytest_report_ && text.starts_with('_') && text.ends_with('_') && first < text.size()) {
@@ -198,7 +194,7 @@ bool FailedTests::begin_test_of_pytest(std::string_view text) {
     return false;  // The quote begins with the assertion.
   }
   const auto summary = rest_after(text, {"FAILED ", "ERROR "});
-  if (!summary || summary->find("::") > summary->find(' ') || !has_part(text, "::")) return false;
+  if (!summary || summary->find("::") > summary->find(' ') || !text.contains("::")) return false;
   const bool has_parameters = summary->find('[') < summary->find(' ');
   const std::string_view id =
       summary->substr(0, summary->find(" - ", has_parameters ? summary->find(']') : 0));
@@ -215,7 +211,7 @@ bool FailedTests::begin_numbered_test(std::string_view text) {
   const std::string_view rest = without_leading_number(text);
   const bool has_number = rest.size() < text.size();
   if (text == "Failures:" || (has_number && rest == " failing") ||
-      (text.starts_with("There w") && has_part(text, " failure"))) {
+      (text.starts_with("There w") && text.contains(" failure"))) {
     is_in_numbered_list_ = true;
   }
   const auto name = has_number ? rest_after(rest, {") "}) : std::nullopt;
@@ -237,7 +233,7 @@ void FailedTests::add_detail(Test& test, std::string_view text, bool is_error) {
     test.is_group = true;
     test.awaited = Awaited::nothing;
   } else if (const auto of_testify = rest_after(text, {"Error: ", "Messages: "});
-             of_testify && has_part(text, " \t")) {
+             of_testify && text.contains(" \t")) {
     std::string& log = test.last_log.empty() ? test.reason : test.last_log;
     log = excerpt(log + " " + std::string(*of_testify));
   } else if (test.awaited == Awaited::name) {
@@ -247,8 +243,8 @@ void FailedTests::add_detail(Test& test, std::string_view text, bool is_error) {
     test.awaited = Awaited::next_line;
   } else if (test.awaited == Awaited::next_line) {
     // Mocha prints the name of a test below that of its group.
-    const bool is_of_name = text.ends_with(':') && !has_part(text, "Error") && !is_error &&
-                            !has_part(text, "Exception");
+    const bool is_of_name =
+        text.ends_with(':') && !text.contains("Error") && !is_error && !text.contains("Exception");
     if (!is_of_name) return take(text);
     test.name = test.headline = excerpt(test.name + " " + std::string(text));
   } else if (test.awaited == Awaited::pytest_error) {

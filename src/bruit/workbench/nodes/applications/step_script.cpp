@@ -35,7 +35,7 @@ class ScriptScanner {
   // variable, the trap or their effect on `$?`.
   std::vector<ScriptCommand> run() && {
     for (const std::string_view sign : {"$?", "${?", "<<", "PIPESTATUS"}) {
-      if (text_.find(sign) != std::string_view::npos) return {};
+      if (text_.contains(sign)) return {};
     }
     while (at_ < text_.size() && is_understood_) take_token();
     return is_understood_ && depth_ == 0 ? std::move(commands_) : std::vector<ScriptCommand>();
@@ -75,8 +75,7 @@ class ScriptScanner {
 
   void take_word() {
     const std::size_t begin = at_;
-    while (at_ < text_.size() &&
-           std::string_view(" \t\n;&|").find(text_[at_]) == std::string_view::npos) {
+    while (at_ < text_.size() && !std::string_view(" \t\n;&|").contains(text_[at_])) {
       if (!take(">&") && !take("<&") && !take(">|")) take_part(/*is_quoted=*/false);
     }
     if (!std::exchange(is_open_, true)) commands_.push_back({begin, at_, follows_and_});

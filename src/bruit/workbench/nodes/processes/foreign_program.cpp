@@ -55,7 +55,7 @@ std::optional<Target> target_of(const std::string& path) {
        static_cast<unsigned char>(start[universal.size()]) < java_version_min)) {
     return Target{"macOS"};
   }
-  if (start.starts_with("MZ") && start.find('\0') != std::string_view::npos) {
+  if (start.starts_with("MZ") && start.contains('\0')) {
     return Target{"Windows"};
   }
   return std::nullopt;

@@ -27,7 +27,7 @@ bool is_interpreter_name(const std::filesystem::path& path) {
       "lua",    "bash", "sh",   "bb",     "java", "elixir", "escript", "julia"};
   std::string name = path.filename().string();
   name.erase(name.find_last_not_of("0123456789.") + 1);
-  return std::ranges::find(names, name) != names.end();
+  return std::ranges::contains(names, name);
 }
 
 // Absolute, or empty if there is no such program.
@@ -37,7 +37,7 @@ std::string locate_program(const std::string& name) {
                ? std::filesystem::absolute(path).lexically_normal().string()
                : std::string();
   };
-  if (name.find('/') != std::string::npos || is_existing_file(name)) return usable(name);
+  if (name.contains('/') || is_existing_file(name)) return usable(name);
   const char* const variable = std::getenv("PATH");
   std::istringstream directories(variable == nullptr ? "" : variable);
   for (std::string directory; std::getline(directories, directory, ':');) {

@@ -44,7 +44,7 @@ std::string SandboxedNode::output_without_stdin() {
   try {
     for (std::optional due = now_; due && *due <= end; due = sandbox_->next_timer()) {
       run(std::max(*due, now_ + std::chrono::milliseconds(1)));
-      if (sandbox_->status() || last_output_->find('\n') != std::string::npos) break;
+      if (sandbox_->status() || last_output_->contains('\n')) break;
     }
   } catch (const std::runtime_error&) {  // it spins, and prints nothing more
   }

@@ -33,7 +33,7 @@ std::set<std::string_view> identifiers_in(std::string_view text) {
 bool needs_reply(const HttpMessage& request, const HttpMessage& reply, std::string_view asked,
                  bool has_written) {
   const auto is_new_cookie = [&](const std::string& cookie) {
-    return request.values.find(cookie) != std::string::npos && asked.find(cookie) == asked.npos;
+    return request.values.contains(cookie) && !asked.contains(cookie);
   };
   if (std::ranges::any_of(reply.cookies, is_new_cookie)) return true;
   if (!has_written) return false;

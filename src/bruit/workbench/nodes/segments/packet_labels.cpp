@@ -85,7 +85,7 @@ std::string label_of_http(LabelledConnection& /*connection*/, std::string_view b
 
 // RESP: a line with a type and a count.
 std::optional<std::size_t> take_resp_count(std::string_view& bytes, std::string_view types) {
-  if (bytes.empty() || types.find(bytes.front()) == std::string_view::npos) return std::nullopt;
+  if (bytes.empty() || !types.contains(bytes.front())) return std::nullopt;
   const std::string_view digits = take_until(bytes, "\r\n").substr(1);
   std::size_t count = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), count);
@@ -301,7 +301,7 @@ std::string PacketLabels::words_of(const sandbox::WirePacket& packet, const std:
   std::string result;
   for (const std::string_view word : {std::string_view(first), second}) {
     if (word.empty()) break;
-    const bool is_readable = readable.find(ascii_lower(word)) != std::string::npos;
+    const bool is_readable = readable.contains(ascii_lower(word));
     result.append(result.empty() ? "" : " ").append(is_readable ? word : hidden_word(word));
   }
   return result;

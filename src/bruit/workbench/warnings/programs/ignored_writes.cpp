@@ -106,7 +106,7 @@ class IgnoredWriteFinder {
 
   static bool returns(const CallStep& read, const CallStep& write) {
     const auto values = values_read_by(*read.step);
-    return std::ranges::find(values, write.value()) != values.end();
+    return std::ranges::contains(values, write.value());
   }
 
   // A register may also hold a concurrent write, or any write of another node.

@@ -29,7 +29,7 @@ void attach_descriptor(Machine& machine, Thread& thread, long descriptor, Socket
   const Door::Name& door = network.door().name();
   injector_for(thread).call(SYS_connect,
                             {Word(descriptor), lend(machine, thread, door.address), door.size});
-  struct stat status {};
+  struct stat status{};
   ::stat(thread.tracee.link_of(static_cast<int>(descriptor)).c_str(), &status);
   network.attach(socket, thread.process->pid, status.st_ino, status.st_uid);
 }

@@ -53,7 +53,7 @@ void skip_prefixes(EncodedInstruction& next, const Registers& registers) {
   constexpr std::string_view prefixes = "\x2e\x3e\x64\x65\x66\xf0\xf2\xf3";
   for (; next.at < instruction_size_max; ++next.at) {
     const std::uint8_t byte = next.code[next.at];
-    if (prefixes.find(static_cast<char>(byte)) == std::string_view::npos) break;
+    if (!prefixes.contains(static_cast<char>(byte))) break;
     if (byte == 0x64) next.segment = registers.fs_base;
     if (byte == 0x65) next.segment = registers.gs_base;
     if (byte == 0x66) next.is_16_bit = true;
@@ -133,7 +133,7 @@ bool find_accesses(const Tracee& tracee, const Registers& registers,
   const std::uint8_t opcode = next.code[next.at++];
   char form = (has_escape ? two_byte_forms : one_byte_forms)[opcode];
   if (form == 'g') form = form_in_group(opcode, has_escape, next);
-  const auto is_any_of = [&](std::string_view forms) { return forms.find(form) != forms.npos; };
+  const auto is_any_of = [&](std::string_view forms) { return forms.contains(form); };
   if (is_any_of("<p")) accesses.push_back({registers.rsp - sizeof(Word), sizeof(Word)});
   if (is_any_of(">L")) accesses.push_back({form == 'L' ? registers.rbp : registers.rsp, 8});
   if (is_any_of(".-<>L")) return form != '.';
