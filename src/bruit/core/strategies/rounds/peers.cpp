@@ -6,7 +6,6 @@
 #include "bruit/core/mix.h"
 
 namespace bruit::core::rounds {
-namespace {}  // namespace
 
 Peers::Peers(const RoundsOptions& options, const Ranking& members, std::uint64_t seed, Time start)
     : options_(options), members_(members), start_(start) {
