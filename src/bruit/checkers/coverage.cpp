@@ -40,7 +40,7 @@ void cover_set_reads(const History& history, std::string_view ignored, Coverage&
     }
     const auto* list = std::get_if<ElementList>(&op.value);
     if (list == nullptr || !is_client_success(op, "read")) continue;
-    const auto* unexpected =
+    const auto unexpected =
         std::find_if(list->begin(), list->end(), [&](ElementId id) { return attempts[id] == 0; });
     if (unexpected == list->end()) continue;
     if (coverage.rigor == Rigor::complete) {

@@ -38,7 +38,7 @@ const ChoiceKey* find_choice_key(std::string_view name) {
        {"files", {"shared", "private"}, [](Application& file, std::size_t word) {
           file.rules.has_private_files = word == 1;
         }}}};
-  const auto* const key = std::ranges::find(keys, name, &ChoiceKey::name);
+  const auto key = std::ranges::find(keys, name, &ChoiceKey::name);
   return key == keys.end() ? nullptr : key;
 }
 

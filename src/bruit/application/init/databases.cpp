@@ -168,7 +168,7 @@ const DatabaseImage* find_database(const std::string& image) {
   std::string name = image.substr(0, image.find('@'));
   name.erase(0, name.rfind('/') + 1);
   name = name.substr(0, name.find(':'));
-  const auto* const database = std::ranges::find(database_images, name, &DatabaseImage::name);
+  const auto database = std::ranges::find(database_images, name, &DatabaseImage::name);
   return database == database_images.end() || image.find("bitnami") < image.size() ? nullptr
                                                                                    : database;
 }

@@ -203,7 +203,7 @@ class Printer {
   }
 
   Edn existence_edn(const CycleExistence& existence) const {
-    const auto* const subgraph =
+    const auto subgraph =
         std::find_if(cycle_subgraphs.begin(), cycle_subgraphs.end(),
                      [&](const CycleSubgraph& s) { return s.kind == existence.kind; });
     EdnSet scc;

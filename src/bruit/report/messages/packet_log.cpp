@@ -49,7 +49,7 @@ class PacketLogReader {
     PacketRecord packet{
         .from = host_of(source), .to = host_of(destination), .is_lost = word == "lost"};
     if (packet.is_lost) in >> word;
-    const auto* const kind = std::ranges::find(kinds, word);
+    const auto kind = std::ranges::find(kinds, word);
     if (!in || std::abs(seconds) > seconds_max || kind == kinds.end() || packet.from == packet.to ||
         std::max(packet.from, packet.to) == record_.nodes.size()) {
       return std::nullopt;

@@ -370,7 +370,7 @@ bool can_break_disk(const Pilot& pilot, FaultKind kind, StrikePlace place,
 std::string_view name_of(StrikePlace place) { return row_of_place(place).name; }
 
 std::optional<StrikePlace> find_place(std::string_view name) {
-  const auto* const row = std::ranges::find(place_rows, name, &PlaceRow::name);
+  const auto row = std::ranges::find(place_rows, name, &PlaceRow::name);
   if (row == place_rows.end()) return std::nullopt;
   return static_cast<StrikePlace>(row - place_rows.begin());
 }

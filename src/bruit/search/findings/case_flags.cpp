@@ -245,7 +245,7 @@ void check_search_flags(std::span<const std::string> words) {
   while (!words.empty()) {
     const std::string flag = words.front() == "-w" ? "--workload" : words.front();
     words = words.subspan(1);
-    const auto* const known = std::ranges::find(search_flags, flag, &SearchFlag::name);
+    const auto known = std::ranges::find(search_flags, flag, &SearchFlag::name);
     if (known == search_flags.end()) refuse_flag(flag);
     if (known->has_value) take_value(flag, words);
   }

@@ -311,7 +311,7 @@ class FindingParser {
     finding.verdict = read("verdict", printable);
     finding.program = read("program", checked_hash);
     finding.subject = read("subject", [](const std::string& value) {
-      const auto* const name = std::ranges::find(subject_names, ascii_lower(value));
+      const auto name = std::ranges::find(subject_names, ascii_lower(value));
       if (name == subject_names.end()) {
         throw std::invalid_argument(fmt::format("expected {}", fmt::join(subject_names, " or ")));
       }

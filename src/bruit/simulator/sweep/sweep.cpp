@@ -93,7 +93,7 @@ std::vector<NumberedRun> run_sweep(const SweepPlan& plan, Shard shard, unsigned 
 std::span<const SweepFigure> sweep_figures() { return figures; }
 
 std::size_t figure_index(std::string_view name) {
-  const auto* const found =
+  const auto found =
       std::find_if(figures.begin(), figures.end(),
                    [name](const SweepFigure& each) { return each.name == name; });
   if (found == figures.end())

@@ -108,7 +108,7 @@ std::optional<SimulationQuantiles> quantiles(const json::object& object, std::st
 
 SimulationOutcome outcome(const json::object& object) {
   const std::string name = text(member(object, "outcome"), "\"outcome\"");
-  const auto* const found =
+  const auto found =
       std::find_if(all_outcomes.begin(), all_outcomes.end(),
                    [&](SimulationOutcome outcome) { return to_string(outcome) == name; });
   if (found == all_outcomes.end()) {

@@ -585,10 +585,10 @@ const FaultKeyword& find_keyword(std::string_view word) {
   const auto find = [](std::string_view name) {
     return std::ranges::find(fault_keywords, name, &FaultKeyword::word);
   };
-  if (const auto* keyword = find(word); keyword != fault_keywords.end()) return *keyword;
+  if (const auto keyword = find(word); keyword != fault_keywords.end()) return *keyword;
   if (const std::optional<FaultKind> kind = find_fault_kind(word)) {
     const FaultRow& row = row_of(*kind);
-    const auto* keyword = find(word == row.name ? row.synonym : row.name);
+    const auto keyword = find(word == row.name ? row.synonym : row.name);
     if (keyword != fault_keywords.end()) return *keyword;
   }
   std::string known;

@@ -31,7 +31,7 @@ constexpr auto expiries = std::to_array<Expiry>({
 });
 
 const Expiry* find_expiry(std::string_view word, std::string_view Expiry::* name) {
-  const auto* found =
+  const auto found =
       std::ranges::find_if(expiries, [&](const Expiry& each) { return is_word(word, each.*name); });
   return found != expiries.end() ? found : nullptr;
 }

@@ -53,7 +53,7 @@ bool looks_blank(std::string_view line) {
   constexpr auto spaces = std::to_array<std::string_view>(
       {" ", "\t", "\u00a0", "\u200b", "\u202f", "\u3000", "\ufeff"});
   while (!line.empty()) {
-    const auto* const space =
+    const auto space =
         std::ranges::find_if(spaces, [&](std::string_view each) { return line.starts_with(each); });
     if (space == spaces.end()) return false;
     line.remove_prefix(space->size());

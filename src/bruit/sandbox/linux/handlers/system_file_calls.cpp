@@ -25,7 +25,7 @@ constexpr std::size_t remembered_system_files_max = 1024;
 std::optional<std::string> virtual_path_in_etc(const Machine& machine, const Tracee& tracee,
                                                GuestPath given) {
   const auto name_of = [](std::string_view path) { return path.substr(path.rfind('/') + 1); };
-  const auto* const known = std::ranges::find(files_of_etc, name_of(given.text), name_of);
+  const auto known = std::ranges::find(files_of_etc, name_of(given.text), name_of);
   if (known == files_of_etc.end()) return std::nullopt;
   std::string path(*known);
   given.follows_link = false;

@@ -148,7 +148,7 @@ bool has_level(const Socket& socket, int level) {
 
 // Returns null for any other option, which a note names. A refusal is the same in every run.
 const KnownOption* option_named(const SocketCall& call, const std::string& name) {
-  const auto* const found = std::ranges::find(known_options, name, &KnownOption::name);
+  const auto found = std::ranges::find(known_options, name, &KnownOption::name);
   if (found != known_options.end()) return found;
   call.remark("could not use " + name + ", a socket option that the virtual network lacks");
   return nullptr;
