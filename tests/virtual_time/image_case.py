@@ -44,7 +44,9 @@ def tar_of(entries):
 
 def layer_of_programs(programs):
     libraries = re.findall(r"(/\S+) \(0x", subprocess.check_output(["ldd", *programs.values()], text=True))
-    files = {f"bin/{name}": path for name, path in programs.items()} | {path[1:]: path for path in libraries}
+    files = {f"bin/{name}": path for name, path in programs.items()}
+    # The image has no ld.so.cache, so a library from another directory must be where the loader looks by itself.
+    files |= {path[1:] if re.match("(/usr)?/lib", path) else f"lib/{Path(path).name}": path for path in libraries}
     return tar_of({name: Path(path).read_bytes() for name, path in files.items()})
 
 
