@@ -48,10 +48,11 @@ class Touches(AgentTest):
 
     @unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/connect-redis"), "./check --all installs it")
     def test_express_session_loses_no_logout(self):
-        (self.directory / "sessions.js").write_text(recipe("agent/recipes.md", "sessions"))
+        (self.directory / "sessions.mjs").write_text(recipe("agent/recipes.md", "sessions"))
+        (self.directory / "node_modules").symlink_to(os.environ["NODE_PATH"])  # `import` ignores that variable.
         sockets = [agent.socket for agent in self.cluster("ab")]
         script = Path(__file__).parent / "node/sessions.js"
-        result = json.loads(subprocess.check_output(["node", script, self.directory / "sessions.js", *sockets],
+        result = json.loads(subprocess.check_output(["node", script, self.directory / "sessions.mjs", *sockets],
                                                     timeout=3 * PATIENCE))
         self.assertEqual(result["loggedIn"], 0)
         self.assertGreater(result["served"], 0, "no request has raced with a logout")

@@ -47,11 +47,12 @@ async function main() {
   await eventually(() => server.exists(name), 0);
   await eventually(() => a.get("lasting"), undefined);
 
-  const many = Array.from({ length: 300 }, (_, value) => ({ key: `k${value}`, value, ttl: (value % 2) * 3600000 }));
+  const ttls = [undefined, 3600000];
+  const many = Array.from({ length: 300 }, (_, value) => ({ key: `k${value}`, value, ttl: ttls[value % 2] }));
   const keys = many.map(({ key }) => key);
   await a.setMany(many);
   await eventually(() => b.getMany([...keys, "nobody"]), [...many.map(({ value }) => value), undefined]);
-  assert.equal(await b.deleteMany(keys.slice(0, 100)), true);
+  assert.deepEqual(await b.deleteMany(keys.slice(0, 100)), Array(100).fill(true));
   await eventually(() => a.hasMany(["k99", "k100"]), [false, true]);
   await other.set("kept", true);
   await eventually(() => entries(a), Object.fromEntries(many.slice(100).map(({ key, value }) => [key, value])));
