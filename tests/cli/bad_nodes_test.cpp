@@ -169,8 +169,8 @@ TEST(Challenge, ThatABadNodeBreaksOffSaysSoAndTriesNoOther) {
       BruitCommand("challenge", {"all", "--bin", bad_node("exits-at-once")}).finish();
   EXPECT_EQ(finished.code, broke_off);
   EXPECT_THAT(finished.err, HasSubstr("exited with status 3"));
-  EXPECT_THAT(finished.out, HasSubstr("3a"));
-  EXPECT_THAT(finished.out, Not(HasSubstr("3b")));
+  EXPECT_THAT(finished.out, HasSubstr("\n3a "));
+  EXPECT_THAT(finished.out, Not(HasSubstr("\n3b")));
 }
 
 TEST(Challenge, SaysAtOnceThatItsResultsCannotBeWritten) {
