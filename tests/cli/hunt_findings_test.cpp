@@ -62,7 +62,7 @@ TEST(HuntFindings, TestsOfAChallengeStayWithinItWhenGeneratedAndShrunk) {
 
 TEST(HuntFindings, ABroadcastWithoutRetriesFailsOnlyTheChallengeWithPartitions) {
   const Finished found =
-      BruitCommand("hunt", {"--challenge", "3c", "--strategy", "flood"}).finish();
+      BruitCommand("hunt", {"--challenge", "3c", "--strategy", "flood", "--seed", "1"}).finish();
   EXPECT_EQ(found.code, 1);
   EXPECT_THAT(found.out, HasSubstr("occurs with 5 nodes and a partition.\n"));
   EXPECT_THAT(found.out, Not(HasSubstr("Maelstrom")));
