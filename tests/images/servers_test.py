@@ -2,7 +2,6 @@
 import hashlib
 import json
 import os
-import shutil
 import stat
 import subprocess
 import tempfile
@@ -21,7 +20,8 @@ def docker(*arguments):
 class ImageCase(unittest.TestCase):
     def setUp(self):
         self.directory = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="bruit-images-")))
-        self.program = shutil.copy(os.environ["BRUIT"], self.directory)
+        subprocess.run([Path(__file__).parents[1] / "copy_bruit.sh", os.environ["BRUIT"], self.directory], check=True)
+        self.program = str(self.directory / "bruit")
 
     def bruit(self, *arguments, cache, **options):
         variables = {"PATH": os.environ["PATH"], "CONTAINER_ENGINE": "docker", "XDG_CACHE_HOME": str(cache)}

@@ -1,6 +1,7 @@
 """Findings in real servers replay from another directory, and as another user if the tests run as root."""
 import os
 import shutil
+import subprocess
 import tempfile
 from pathlib import Path
 
@@ -15,7 +16,7 @@ class Elsewhere(Case):
         shutil.copytree(EXAMPLES, self.directory / "servers")
         shutil.copy(finding, self.directory)
         self.install(server, example)
-        shutil.copy(os.environ["BRUIT"], self.directory / "bruit")
+        subprocess.run([Path(__file__).parents[1] / "copy_bruit.sh", os.environ["BRUIT"], self.directory], check=True)
         self.environment = {"PATH": f"{self.directory}:/usr/bin:/bin"}
         # The wrapper drops the path of the original bruit, which the other user may be unable to reach.
         self.wrapper = ["sh", "-c", 'exec ./bruit "$@"']

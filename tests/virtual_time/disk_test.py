@@ -4,7 +4,7 @@ import shutil
 import subprocess
 import sys
 
-from harness import BRUIT, Case, python
+from harness import BRUIT, Case, copy_bruit, python
 from languages import NODES
 
 SECTOR, PAGE = 512, 4096
@@ -57,7 +57,7 @@ class RandomCalls(DiskCase):
         if subprocess.run(["setpriv", "--reuid", str(NOBODY), sys.executable, "-c", ""]).returncode != 0:
             self.skipTest("another user cannot run this Python")
         os.chown(self.directory, NOBODY, NOBODY)
-        self.check(3, 15, bruit=shutil.copy(BRUIT, self.directory), user=NOBODY, group=NOBODY, extra_groups=[],
+        self.check(3, 15, bruit=copy_bruit(self.directory), user=NOBODY, group=NOBODY, extra_groups=[],
                    node=shutil.copy(NODES / "random_file_calls.py", self.directory))
 
 

@@ -1,11 +1,10 @@
 """ProjectCase: an application in a project of its own, with a home directory, as root or as an ordinary user."""
 import os
-import shutil
 import subprocess
 from pathlib import Path
 
 from application_case import PYTHON, ApplicationCase
-from harness import BRUIT, NODES, SYS_UNSHARE, Run, refusing, with_one_job
+from harness import BRUIT, NODES, SYS_UNSHARE, Run, copy_bruit, refusing, with_one_job
 
 NOBODY = 65534
 
@@ -26,7 +25,7 @@ class ProjectCase(ApplicationCase):
         self.directory.mkdir()
         self.home.mkdir()
         self.top.chmod(0o755)
-        self.program = BRUIT if self.user is None else shutil.copy(BRUIT, self.top)
+        self.program = BRUIT if self.user is None else copy_bruit(self.top)
         self.keeps_owners = False
 
     def run_program(self, *arguments, prefix=(), variables=None, **options):

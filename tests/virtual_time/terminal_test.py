@@ -8,7 +8,7 @@ import subprocess
 import termios
 from unittest import mock
 
-from harness import BRUIT, SYS_PERSONALITY, SYS_PTRACE, SYS_UNSHARE, Case, refusing
+from harness import BRUIT, SYS_PERSONALITY, SYS_PTRACE, SYS_UNSHARE, Case, copy_bruit, refusing
 from project_case import NOBODY
 
 ESCAPE = re.compile(r"\x1b\[[0-9;]*[A-Za-z]")
@@ -114,7 +114,7 @@ class Doctor(Case):
     def doctor(self, engine="true", **options):
         """Returns the exit status, and the text on each missing ability. No test may reach a real engine."""
         self.directory.chmod(0o777)
-        program = shutil.copy(BRUIT, self.directory) if "user" in options else BRUIT
+        program = copy_bruit(self.directory) if "user" in options else BRUIT
         ended = subprocess.run([program, "doctor"], cwd=self.directory, capture_output=True, text=True, check=False,
                                env={**os.environ, "CONTAINER_ENGINE": engine}, **options)
         rows = re.findall(r"(?m)^(\S.*?)  +(ok|missing)\n((?:  .*\n)*)", ended.stdout)
