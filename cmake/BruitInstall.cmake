@@ -19,8 +19,8 @@ endif()
 # bruit_install_programs(TARGET...): installs the programs, and adds them to the target `executables`.
 function(bruit_install_programs)
   add_dependencies(executables ${ARGN})
-  bruit_install_runtime(programs bruit ${ARGN})
   install(TARGETS ${ARGN} RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT programs)
+  bruit_install_runtime(programs bruit ${ARGN})
 endfunction()
 
 # bruit_install_library(NAME [USES COMPONENT...] [PACKAGES "ARGUMENTS"...])

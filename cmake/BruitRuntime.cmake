@@ -3,6 +3,7 @@
 include(GNUInstallDirs)
 
 # bruit_install_runtime(COMPONENT FOLDER PROGRAM...): installs those libraries as lib/FOLDER, where the programs find them.
+# The programs must have their install() already.
 function(bruit_install_runtime component folder)
   if(NOT LINUX OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU" OR BRUIT_STATIC OR BRUIT_SANITIZE OR DEFINED ENV{CONDA_PREFIX})
     return()
@@ -19,5 +20,11 @@ function(bruit_install_runtime component folder)
     install(FILES "${PROJECT_BINARY_DIR}/${name}.stripped" RENAME ${name} DESTINATION lib/${folder} COMPONENT ${component})
   endforeach()
   file(RELATIVE_PATH path "${CMAKE_INSTALL_FULL_BINDIR}" "${CMAKE_INSTALL_PREFIX}/lib/${folder}")
-  set_target_properties(${ARGN} PROPERTIES INSTALL_RPATH "$ORIGIN/${path}" INSTALL_REMOVE_ENVIRONMENT_RPATH ON)
+  set_target_properties(${ARGN} PROPERTIES INSTALL_RPATH "$ORIGIN/${path}")
+  # conda-forge's GCC appends its own directory, which even INSTALL_REMOVE_ENVIRONMENT_RPATH leaves in place.
+  foreach(program IN LISTS ARGN)
+    install(CODE "
+      cmake_path(APPEND CMAKE_INSTALL_PREFIX [[${CMAKE_INSTALL_BINDIR}]] $<TARGET_FILE_NAME:${program}> OUTPUT_VARIABLE program)
+      file(RPATH_SET FILE \"\$ENV{DESTDIR}\${program}\" NEW_RPATH [[$ORIGIN/${path}]])" COMPONENT ${component})
+  endforeach()
 endfunction()

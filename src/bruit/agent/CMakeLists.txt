@@ -36,6 +36,6 @@ else()
 endif()
 
 add_dependencies(agent bruit-agent)
-bruit_install_runtime(agent bruit-agent bruit-agent)
 install(TARGETS bruit-agent RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT agent)
+bruit_install_runtime(agent bruit-agent bruit-agent)
 add_subdirectory(package)

@@ -7,11 +7,8 @@ bruit_library(bruit_journal INSTALLED
   journal/journal_writer.h
   journal/transaction.h)
 target_sources(bruit_journal PRIVATE $<TARGET_OBJECTS:bruit_platform>)
-# Recent versions of CMake deprecate the old name of the target, but users of the package may know only that one.
-set(sqlite SQLite::SQLite3)
-if(TARGET SQLite3::SQLite3)
-  set(sqlite $<BUILD_INTERFACE:SQLite3::SQLite3> $<INSTALL_INTERFACE:SQLite::SQLite3>)
-endif()
+# CMake deprecates the second name, and Conan has only that one. A user of the installed package evaluates this anew.
+set(sqlite "$<IF:$<TARGET_EXISTS:SQLite3::SQLite3>,SQLite3::SQLite3,SQLite::SQLite3>")
 target_link_libraries(bruit_journal PUBLIC bruit_core Threads::Threads ${sqlite})
 
 # xxHash is used as a header only, so users of the installed library do not need it.
