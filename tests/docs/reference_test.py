@@ -93,7 +93,7 @@ def flag_list(command: str, lines: list[str], described: dict[tuple[str, ...], s
     for flag, text in entries_of(lines):
         first = described.setdefault((flag, *text), command)
         if first == command or not flag.startswith("-"):
-            items.append(list_item(f"`{flag}`", text))
+            items.append(list_item(f"`{flag.replace(',-', ', -')}`", text))
         else:
             shared.setdefault(first, []).append(f"`{LONG_NAME.findall(flag)[0]}`")
     for first, flags in shared.items():

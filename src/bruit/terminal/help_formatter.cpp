@@ -99,10 +99,9 @@ std::string gist_of(std::string_view description, std::size_t width) {
   return std::string(end > 0 ? head.substr(0, end) : head);
 }
 
-std::string flag_heading(const FlagHelp& flag, const HelpGuide& guide) {
+std::string flag_heading(const FlagHelp& flag) {
   const bool shows_value = !flag.value.empty() && flag.names.front().starts_with('-');
-  return fmt::format("{}{}", fmt::join(flag.names, guide.name_separator),
-                     shows_value ? " " + flag.value : "");
+  return fmt::format("{}{}", fmt::join(flag.names, ","), shows_value ? " " + flag.value : "");
 }
 
 std::vector<EntryGroup> command_groups(const CLI::App& app) {
@@ -183,7 +182,7 @@ std::string HelpFormatter::brief_help(const CLI::App& command) const {
     EntryGroup group{section.title};
     for (const FlagHelp& flag : section.flags) {
       if (flag.names.back() == "--help" || flag.names.back() == "arguments") continue;
-      group.entries.push_back({flag_heading(flag, guide_), flag.description});
+      group.entries.push_back({flag_heading(flag), flag.description});
     }
     if (section.is_common) {
       text += brief_group_text(std::move(group), columns_);
@@ -203,8 +202,7 @@ std::string HelpFormatter::whole_help(const CLI::App& command) const {
   for (const HelpSection& section : help_sections(command, guide_)) {
     groups.push_back({section.title});
     for (const FlagHelp& flag : section.flags) {
-      groups.back().entries.push_back(
-          {flag_heading(flag, guide_), section.is_abridged ? "" : flag.text()});
+      groups.back().entries.push_back({flag_heading(flag), section.is_abridged ? "" : flag.text()});
     }
   }
   std::string text = wrapped(command.get_description() + ".", columns_, 0) + "\n" +

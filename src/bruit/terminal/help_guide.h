@@ -28,7 +28,6 @@ struct HelpGuide {
   std::vector<NamedFlags> value_names{};  // They replace CLI11's TEXT, FLOAT and UINT.
   // Each lists flags, or commands, that a user may type for one another. Some need not exist.
   std::vector<std::string_view> synonyms{};
-  std::string_view name_separator = ", ";  // between the names of one flag
 };
 
 }  // namespace bruit::terminal

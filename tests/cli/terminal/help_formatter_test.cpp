@@ -94,7 +94,7 @@ TEST(Help, ShortFormHasExamplesAndOnlyTheCommonFlags) {
     EXPECT_LE(std::ranges::count(help, '\n'), 24) << command;
   }
   const std::string help = run_bruit({"test", "-h"}).out;
-  EXPECT_THAT(help, HasSubstr("\nCommon flags:\n  -w, --workload NAME"));
+  EXPECT_THAT(help, HasSubstr("\nCommon flags:\n  -w,--workload NAME"));
   EXPECT_THAT(help, testing::Not(HasSubstr("--ssh-private-key")));
   EXPECT_THAT(run_bruit({"test", "--help"}).out, HasSubstr("--ssh-private-key"));
 }

@@ -89,8 +89,7 @@ const terminal::HelpGuide& help_guide() {
                    "status info", "members peers nodes", "publish send", "export backup dump",
                    "import restore", "--join --peer --peers --seed", "--listen --bind --port",
                    "--socket --host --port", "--ttl --expire", "--wait-timeout --timeout",
-                   "--data-dir --dir"},
-      .name_separator = ","};  // Scripts search the help of earlier releases for ",--name".
+                   "--data-dir --dir"}};
   return guide;
 }
 
