@@ -67,21 +67,17 @@ groups:
           runbook_url: docs/agent/alerts.md#bruitreadergap
       - alert: BruitCommandsRefused
         # Each command and cause has its own alert, so a harmless refusal hides no other. Exporters for Redis send
-        # SLOWLOG and LATENCY at every scrape. The last three lines serve agents of 0.6, which report no causes.
+        # SLOWLOG and LATENCY at every scrape.
         expr: >-
           (increase(bruit_refusal_causes_total[15m]) > 0 or (bruit_refusal_causes_total > 0
           unless (bruit_refusal_causes_total == last_over_time(bruit_refusal_causes_total[1d] offset 15m)
           unless ignoring (command, cause) bruit:restarted_recently)))
           unless last_over_time(bruit_refusal_causes_total{command=~"slowlog|latency"}[15m])
-          or ((increase(bruit_refusals_total[15m]) > 0
-          or (bruit_refusals_total > 0 unless bruit_refusals_total offset 15m))
-          unless last_over_time(bruit_start_time_seconds[15m]))
         labels:
           severity: warning
         annotations:
           summary: >-
-            {{ $labels.instance }}: The agent has refused
-            commands{{ with $labels.command }}: {{ . }} ({{ $labels.cause }}){{ end }}
+            {{ $labels.instance }}: The agent has refused commands: {{ $labels.command }} ({{ $labels.cause }})
           description: >-
             A framework may hide the error. Search the log of the agent for "refused the command".
           runbook_url: docs/agent/alerts.md#bruitcommandsrefused

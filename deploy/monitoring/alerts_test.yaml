@@ -14,8 +14,6 @@ tests:
         values: 3x19 0x21
       - series: bruit_reader_gaps_total{instance="a"}
         values: 3x19 0x21
-      - series: bruit_refusals_total{instance="a"}
-        values: 0x40
       - series: bruit_keys_dropped_early_total{instance="a"}
         values: 3x19 0x21
       - series: bruit_key_waits_abandoned_total{instance="a"}
@@ -105,40 +103,6 @@ tests:
         eval_time: 5m
         exp_samples:
           - labels: '{alertname="BruitReaderGap", instance="a"}'
-            value: 1
-      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
-        eval_time: 25m
-        exp_samples: []
-  - name: the first refusal on an agent of 0.6
-    interval: 1m
-    input_series:
-      - series: bruit_refusals_total{instance="a"}
-        values: 0x4 1x30
-    promql_expr_test:
-      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
-        eval_time: 4m
-        exp_samples: []
-      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
-        eval_time: 5m
-        exp_samples:
-          - labels: '{alertname="BruitCommandsRefused", instance="a"}'
-            value: 1
-      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
-        eval_time: 25m
-        exp_samples: []
-  - name: a refusal before the first scrape of an agent of 0.6
-    interval: 1m
-    input_series:
-      - series: bruit_refusals_total{instance="a"}
-        values: _ _ _ _ _ 1x30
-    promql_expr_test:
-      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
-        eval_time: 4m
-        exp_samples: []
-      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
-        eval_time: 5m
-        exp_samples:
-          - labels: '{alertname="BruitCommandsRefused", instance="a"}'
             value: 1
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 25m
@@ -406,8 +370,6 @@ tests:
     input_series:
       - series: bruit_start_time_seconds{instance="a"}
         values: 100x40
-      - series: bruit_refusals_total{instance="a"}
-        values: 0+3x40
       - series: bruit_refusal_causes_total{instance="a",command="slowlog",cause="unknown"}
         values: 1+1x40
       - series: bruit_refusal_causes_total{instance="a",command="latency",cause="unknown"}

@@ -1,4 +1,4 @@
-// Flags that would change nothing are refused, or only noted if Maelstrom or release 0.1 took them.
+// Flags that would change nothing are refused, or only noted if Maelstrom accepts them.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

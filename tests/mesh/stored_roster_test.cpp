@@ -33,11 +33,14 @@ TEST(StoredRoster, AMemberOfAnOlderFormatCountsAsHavingAJournal) {
   EXPECT_EQ(detail::decode_roster(bytes, {}), std::nullopt);
 }
 
-TEST(StoredRoster, LacksTheOwnAvoidanceOfTheHub) {
-  const core::roster::Node node({.self = {1}, .joined = 7, .avoids_hub = true}, {.incarnation = 1},
-                                {});
-  EXPECT_EQ(node.records({}).at(0).joined, 7 | core::roster::avoids_hub_bit);
-  EXPECT_EQ(node.records_to_store({}).at(0).joined, 7U);
+TEST(StoredRoster, AMemberAvoidsTheHubOnlyWhileItHasTheOption) {
+  const core::roster::Node first({.self = {1}, .joined = 7, .avoids_hub = true}, {.incarnation = 1},
+                                 {});
+  const std::vector<Record> stored = first.records({});
+  EXPECT_EQ(stored.at(0).joined, 7 | core::roster::avoids_hub_bit);
+  const core::roster::Node second({.self = {1}, .joined = 9, .stored = stored}, {.incarnation = 2},
+                                  {});
+  EXPECT_EQ(second.records({}).at(0).joined, 7U);
 }
 
 }  // namespace

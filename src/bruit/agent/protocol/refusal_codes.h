@@ -1,7 +1,7 @@
 // The word that tells a program why the agent has refused a write.
 //
-// It is the second word of the error, as in "ERR TOOLARGE The value has ...". The first word stays
-// ERR, which programs written against release 0.3 expect, or is EXECABORT for a transaction.
+// It is the second word of the error, as in "ERR TOOLARGE The value has ...". The first word is
+// ERR, which Redis clients know, or EXECABORT for a transaction.
 #pragma once
 
 #include <string_view>

@@ -47,7 +47,7 @@ void Member::begin_write(Time now, Output& output) {
   Write& write =
       output.write.emplace(Write{.batch = batch, .keys = keys_.begin_write(running_clock(now))});
   if (keys_synced_at_) write.keys.synced_wall = keys_synced_at_->time_since_epoch() + wall_offset_;
-  if (next.roster_revision != stored_.roster_revision) write.roster = node_.records_to_store(now);
+  if (next.roster_revision != stored_.roster_revision) write.roster = node_.records(now);
   if (next.member != stored_.member) write.member = next.member;
   writing_ = {next, batch->own, running_clock(now)};
 }

@@ -1,4 +1,4 @@
-// `bruit-agent export`. It uses only commands that an agent of release 0.5 has too.
+// `bruit-agent export`.
 #include <fmt/format.h>
 
 #include <algorithm>
