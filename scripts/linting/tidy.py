@@ -1,7 +1,7 @@
 """Runs clang-tidy on few large translation units, and caches the units that pass.
 
 Most of clang-tidy's time goes into library headers, so the files of one CMake target are included into one unit, and
-small targets share a unit.
+small targets share a unit. The most common of those headers are precompiled.
 """
 
 import hashlib
@@ -10,6 +10,7 @@ import os
 import re
 import shlex
 import subprocess
+import threading
 from collections import defaultdict
 from dataclasses import dataclass, replace
 from functools import cache, partial
@@ -25,6 +26,10 @@ ENTRY_POINT = re.compile(r"\bint (main|LLVMFuzzerTestOneInput)\(")
 # The folders of the sandbox whose code compiles for only one processor.
 PROCESSORS = {"x86_64": "x86_64-linux-gnu", "arm64": "aarch64-linux-gnu"}
 FOR_PROCESSOR = "--target="
+COMMON_HEADERS = ("algorithm", "chrono", "deque", "filesystem", "fstream", "functional", "iostream", "map", "memory",
+                  "random", "ranges", "set", "thread", "unordered_map", "variant",
+                  "boost/json.hpp", "fmt/format.h", "fmt/ranges.h", "gmock/gmock.h", "gtest/gtest.h")
+PRECOMPILING = threading.Lock()
 
 
 @dataclass(frozen=True)
@@ -94,6 +99,25 @@ def library_options(compiler: str) -> list[str]:
     return [f"--gcc-install-dir={library.parent}"] if library.name == "libgcc.a" else []
 
 
+@cache
+def precompile_common_headers(options: tuple[str, ...]) -> Path:
+    """Omits the bodies of their functions, as clangd does. clang-tidy reports nothing there, but instantiates them."""
+    header = WORK / "units" / f"{digest(options)}.h"
+    header.write_text("".join(f"#include <{name}>\n" for name in COMMON_HEADERS))
+    compiler = Path(find("clang-tidy")).resolve().with_name("clang++")  # No other version can read the result.
+    set_up([str(compiler), *options, "-w", "-Xclang", "-skip-function-bodies", "-fpch-instantiate-templates",
+            "-x", "c++-header", str(header), "-o", f"{header}.pch"])
+    return Path(f"{header}.pch")
+
+
+def common_header_options(unit: Unit) -> list[str]:
+    if unit.target in PROCESSORS.values():
+        return []
+    standard = {flag for flag in unit.flags if flag.startswith("-std=")}
+    with PRECOMPILING:
+        return ["-include-pch", str(precompile_common_headers((*standard, *library_options(unit.compiler))))]
+
+
 def write_unit(unit: Unit, paths: list[str]) -> Path:
     """Writes the unit below copies of the .clang-tidy files that apply to its sources."""
     file = WORK / "units" / unit.configuration_directory / f"{digest(unit, paths)}.cpp"
@@ -130,7 +154,7 @@ def check(unit: Unit, paths: list[str]) -> str:
     entry = cache_entry(unit, file, command)
     if entry and entry.exists():
         return ""
-    findings = findings_of(command)
+    findings = findings_of(command + common_header_options(unit))
     if "[clang-diagnostic-error]" in findings and len(paths) > 1:
         # The build may keep these files in separate units, in which case their private names can collide.
         half = len(paths) // 2
