@@ -95,7 +95,7 @@ class Summary(StageCase):
         self.assertRegex(said,
                          r"ended within its first round.*\nFinished: the races \(\d tests\).*\n"
                          r"Not finished: the long outages \(\d of \d\), the targeted faults \(\d of \d+\).* and the "
-                         r"second faults \(0 of up to \d+\)\.\n.*\nNot selected by --kinds: loss, .*power-cut")
+                         r"second faults \(0 of up to \d+\)\.\n.*\nNot selected \(see --kinds\): loss, .*power-cut")
 
     def test_the_summary_says_so_if_it_counts_a_test_twice(self):
         (self.directory / "bruit.toml").write_text('load = "cd $BRUIT_DIR; echo a > f; sync f"\ncheck = "true"\n')

@@ -68,7 +68,8 @@ std::string describe_unselected_kinds(const workbench::HuntPlan& plan) {
     if (is_possible && !plan.allows(kind)) names.push_back(hunted_name(kind));
   }
   if (names.empty()) return {};
-  return fmt::format("Not selected by --kinds: {}.\n", workbench::enumerate(names, names.size()));
+  return fmt::format("Not selected (see --kinds): {}.\n",
+                     workbench::enumerate(names, names.size()));
 }
 
 std::string describe_load_of_command(const RoundProgress& rounds, bool is_finished) {
