@@ -9,6 +9,7 @@ import json
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import threading
 from collections import defaultdict
@@ -25,7 +26,6 @@ FEW_FILES = 5
 ENTRY_POINT = re.compile(r"\bint (main|LLVMFuzzerTestOneInput)\(")
 # The folders of the sandbox whose code compiles for only one processor.
 PROCESSORS = {"x86_64": "x86_64-linux-gnu", "arm64": "aarch64-linux-gnu"}
-FOR_PROCESSOR = "--target="
 COMMON_HEADERS = ("algorithm", "chrono", "deque", "filesystem", "fstream", "functional", "iostream", "map", "memory",
                   "random", "ranges", "set", "thread", "unordered_map", "variant",
                   "boost/json.hpp", "fmt/format.h", "fmt/ranges.h", "gmock/gmock.h", "gtest/gtest.h")
@@ -65,7 +65,7 @@ def unit_of(path: str, commands: dict[str, list[str]], limit_complexity: bool) -
     joins_target = path in commands or path.endswith(HEADER_SUFFIXES)
     target = arguments[arguments.index("-o") + 1].partition(".dir/")[0] if joins_target else path
     if (triplet := PROCESSORS.get(Path(path).parent.name)) and not triplet.startswith(os.uname().machine):
-        target, flags = triplet, [f"{FOR_PROCESSOR}{triplet}", "-std=c++23", f"-I{ROOT / 'src'}"]
+        target, flags = triplet, [f"--target={triplet}", "-std=c++23", f"-I{ROOT / 'src'}"]
     configured = next(directory for directory in Path(path).parents if (ROOT / directory / ".clang-tidy").exists())
     return Unit(target, compiler, tuple(flags), configured, limit_complexity)
 
@@ -93,7 +93,7 @@ def digest(*parts: object) -> str:
 
 
 @cache
-def library_options(compiler: str) -> list[str]:
+def gcc_options(compiler: str) -> list[str]:
     """Selects the C++ library of the build's GCC. By itself, clang would take that of Debian's older GCC."""
     library = Path(subprocess.check_output([compiler, "-print-libgcc-file-name"], text=True).strip())
     return [f"--gcc-install-dir={library.parent}"] if library.name == "libgcc.a" else []
@@ -102,7 +102,7 @@ def library_options(compiler: str) -> list[str]:
 @cache
 def precompile_common_headers(options: tuple[str, ...]) -> Path:
     """Omits the bodies of their functions, as clangd does. clang-tidy reports nothing there, but instantiates them."""
-    header = WORK / "units" / f"{digest(options)}.h"
+    header = WORK / "units" / f"{digest(options, COMMON_HEADERS)}.h"
     header.write_text("".join(f"#include <{name}>\n" for name in COMMON_HEADERS))
     compiler = Path(find("clang-tidy")).resolve().with_name("clang++")  # No other version can read the result.
     set_up([str(compiler), *options, "-w", "-Xclang", "-skip-function-bodies", "-fpch-instantiate-templates",
@@ -110,12 +110,13 @@ def precompile_common_headers(options: tuple[str, ...]) -> Path:
     return Path(f"{header}.pch")
 
 
-def common_header_options(unit: Unit) -> list[str]:
+def library_options(unit: Unit) -> list[str]:
     if unit.target in PROCESSORS.values():
         return []
+    gcc = gcc_options(unit.compiler)
     standard = {flag for flag in unit.flags if flag.startswith("-std=")}
     with PRECOMPILING:
-        return ["-include-pch", str(precompile_common_headers((*standard, *library_options(unit.compiler))))]
+        return [*gcc, "-include-pch", str(precompile_common_headers((*standard, *gcc)))]
 
 
 def write_unit(unit: Unit, paths: list[str]) -> Path:
@@ -130,15 +131,15 @@ def configurations(unit: Unit) -> list[Path]:
     return [directory / ".clang-tidy" for directory in directories if (ROOT / directory / ".clang-tidy").exists()]
 
 
-def cache_entry(unit: Unit, file: Path, command: list[str]) -> Path | None:
-    """Names the marker of a clean result, which depends on every file that the unit includes."""
-    flags = [flag for flag in unit.flags if not flag.startswith(FOR_PROCESSOR)]  # Only clang has that flag.
-    result = subprocess.run([unit.compiler, *flags, "-M", str(file)], capture_output=True, text=True)
-    if result.returncode != 0:
-        return None
-    inputs = shlex.split(result.stdout.replace("\\\n", " "))[1:] + [str(ROOT / path) for path in configurations(unit)]
-    contents = [hashlib.sha256(Path(path).read_bytes()).digest() for path in inputs]
-    return WORK / "passed" / digest(command, os.stat(command[0]).st_mtime, contents)
+def has_passed(marker: Path) -> bool:
+    """Tells whether the unit had no finding, and none of the files that it included has changed since."""
+    if not marker.exists():
+        return False
+    checked = marker.stat().st_mtime_ns
+    included = [Path(path) for path in shlex.split(marker.read_text().replace("\\\n", " "))[1:]]
+    # A package manager restores the modification time of a header, so the time of the last status change counts.
+    return all(path.exists() and path.stat().st_ctime_ns < checked
+               for path in included if not path.is_relative_to(WORK / "units"))
 
 
 def check(unit: Unit, paths: list[str]) -> str:
@@ -148,19 +149,20 @@ def check(unit: Unit, paths: list[str]) -> str:
     if not unit.limit_complexity:
         command.append("--checks=-readability-function-cognitive-complexity")
     command.append("--header-filter=^(" + "|".join(re.escape(str(ROOT / path)) for path in paths) + ")$")
-    command += ["--", *unit.flags, "-w"]
-    if unit.target not in PROCESSORS.values():
-        command += library_options(unit.compiler)
-    entry = cache_entry(unit, file, command)
-    if entry and entry.exists():
+    command += ["--", *unit.flags, "-w", *library_options(unit)]
+    settings = [(ROOT / path).read_bytes() for path in configurations(unit)]
+    marker = WORK / "passed" / digest(command, os.stat(command[0]).st_mtime, settings)
+    if has_passed(marker):
         return ""
-    findings = findings_of(command + common_header_options(unit))
-    if "[clang-diagnostic-error]" in findings and len(paths) > 1:
+    includes = file.with_suffix(".d")
+    findings = findings_of([*command, f"-Wp,-MD,{includes.relative_to(ROOT)}"])  # clang-tidy drops a plain -MD.
+    if not findings:
+        shutil.copystat(file, includes)  # A file that was saved during the check is newer than the marker.
+        includes.replace(marker)
+    elif "[clang-diagnostic-error]" in findings and len(paths) > 1:
         # The build may keep these files in separate units, in which case their private names can collide.
         half = len(paths) // 2
         findings = "\n".join(filter(None, [check(unit, part) for part in (paths[:half], paths[half:])]))
-    if entry and not findings:
-        entry.touch()
     return re.sub(r"(?m)^\d+ warnings? generated\.\n", "", findings)
 
 

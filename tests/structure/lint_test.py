@@ -86,6 +86,7 @@ class LintTest(unittest.TestCase):
     def test_a_clean_tree_passes_until_a_header_changes(self):
         self.assertIn("the tests ran", self.run_script(".ci/run", status=0))
         self.write({"src/clean.h": CLEAN["src/clean.h"] + BRANCH_CLONE.format("added")})
+        os.utime(self.root / "src/clean.h", (0, 0))  # as a package manager or an archive leaves it
         self.assertRegex(self.run_script(".ci/run", status=1), r"src/clean.h:\d+.*bugprone-branch-clone")
 
     def test_private_names_may_repeat_across_sources(self):
