@@ -4,6 +4,7 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <boost/json.hpp>
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>
@@ -42,6 +43,21 @@ TEST(SimCommand, ChecksALimitOnComponentProgressInALargeCluster) {
            "1ms", "--failover-grace", "1ms"});
   EXPECT_EQ(finished.code, 1);
   EXPECT_THAT(finished.out + finished.err, HasSubstr("stalled component"));
+}
+
+TEST(SimCommand, LogsTheMessagesOfOneSeed) {
+  for (const std::string direction : {"send", "recv"}) {
+    const Finished finished = sim({"--time-limit", "3", "--seed", "1", "--log-net-" + direction});
+    EXPECT_THAT(finished.err, testing::ContainsRegex(direction + " [^\n]*\"broadcast\""));
+    EXPECT_THAT(finished.err, Not(HasSubstr(direction == "send" ? "recv {" : "send {")));
+  }
+}
+
+TEST(SimCommand, CountsTheValuesThatDiedWithTheirNodes) {
+  const Finished finished =
+      sim({"--strategy", "batched-tree", "--time-limit", "3", "--rate", "50", "--latency", "50",
+           "--nemesis", "kill", "--nemesis-interval", "0.5", "--seeds", "0..3", "--json", "-"});
+  EXPECT_GT(boost::json::parse(finished.out).at("died").as_int64(), 0);
 }
 
 TEST(SimCommand, SaysThatAFileCannotBeWrittenBeforeItBegins) {

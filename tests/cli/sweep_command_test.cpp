@@ -86,6 +86,12 @@ TEST_F(SweepCommandTest, WritesCsvToStandardOutputAlone) {
   EXPECT_EQ(finished.out.find("strategy,"), 0U);
 }
 
+TEST_F(SweepCommandTest, TheTopologyIsAnAxis) {
+  const Finished finished =
+      shell(sweep + " --strategy tree --topology line,grid --time-limit 1 --seeds 0 --csv -");
+  EXPECT_THAT(finished.out, AllOf(HasSubstr("\ntree,line,1,"), HasSubstr("\ntree,grid,1,")));
+}
+
 TEST_F(SweepCommandTest, ShardsMergeToTheWhole) {
   const Whole all = whole();
   const Finished shards =
