@@ -51,6 +51,21 @@ TEST_F(ForeignHistory, AByteOrderMarkAndLineEndsGiveTheSameResult) {
   }
 }
 
+TEST_F(ForeignHistory, Latin1IsRefusedEvenWhereNoCheckerLooks) {
+  for (const char* line : {"; caf\xe9\n", "{:process 0 :type :invoke :f :read :note \"caf\xe9\"}",
+                           "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"a\":\"\xe9\"}"}) {
+    EXPECT_THAT(error(stale_ + line), testing::ContainsRegex(":7: .*0xe9 is not UTF-8")) << line;
+  }
+}
+
+TEST_F(ForeignHistory, ACharacterMayLieAcrossTwoReadsOfTheFile) {
+  std::string euros;
+  while (euros.size() < (std::size_t{3} << 20U)) euros += "€";
+  for (const char* comment : {";", "; ", ";  "}) {
+    EXPECT_EQ(verdict(comment + euros + "\n" + stale_), Validity::invalid);
+  }
+}
+
 TEST_F(ForeignHistory, JsonAndJsonLinesAreReadLikeEdn) {
   const Edn expected =
       judge(done("write", R"(["a/b" 1])") + done("read", R"(["a/b" nil])", R"(["a/b" 2])")).results;

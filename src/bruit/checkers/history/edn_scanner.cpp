@@ -40,6 +40,20 @@ void EdnScanner::read_more() {
   if (!in_) is_whole_ = true;
   mark_ = position_ = buffer_.data();
   discards_ = 0;
+  require_utf8();
+}
+
+// The readers skip comments and unknown fields, so they would not see every byte. The last
+// character may be cut off, by the end of the buffer or by a crash of the file's writer.
+void EdnScanner::require_utf8() {
+  const std::optional<std::size_t> at = find_invalid_utf8({buffer_.data(), size_});
+  if (!at) return;
+  const std::string_view rest(buffer_.data() + *at, size_ - *at);
+  const bool is_cut_off = rest.size() < utf8_length(rest.front()) &&
+                          std::ranges::all_of(rest.substr(1), is_continuation);
+  if (is_cut_off) return;
+  fail(rest.data(), fmt::format("byte {:#x} is not UTF-8. Save the file as UTF-8",
+                                static_cast<unsigned char>(rest.front())));
 }
 
 // Takes line and column from the buffer's beginning to a place in it.
@@ -187,15 +201,12 @@ Edn EdnScanner::take_value() {
 }
 
 Edn EdnScanner::take_printed_value() {
-  const char* const begin = position_;
   const std::string_view text = take_form();
   try {
     return parse_edn(text);
   } catch (const EdnError&) {
-    if (!find_invalid_utf8(text)) return text;
+    return text;
   }
-  position_ = begin;
-  return take_value();
 }
 
 void EdnScanner::convert_json_object() {

@@ -131,6 +131,7 @@ class EdnScanner {
   static bool ends_token(char c) { return class_of(c) == space || class_of(c) == delimiter; }
 
   const char* end() const { return buffer_.data() + size_; }
+  void require_utf8();
   bool skip_comment();
   void discard();
   bool take_dispatch();
