@@ -31,15 +31,17 @@ write_stub sqlite3 /usr/lib/libsqlite3.dylib
 write_stub ssl @rpath/libssl.3.dylib
 write_stub crypto @rpath/libcrypto.3.dylib
 
-if [[ ! -e $prefix/lib/libboost_json.a ]]; then
+if [[ ! -e $prefix/lib/libboost_url.a ]]; then
   for tool in 'c++ -target aarch64-macos' ar ranlib; do
     printf '#!/bin/sh\nexec "%s" %s "$@"\n' "$(command -v zig)" "$tool" > "$prefix/bin/${tool%% *}"
   done
   chmod +x "$prefix"/bin/*
-  echo '#include <boost/json/src.hpp>' > "$work/boost_json.cpp"
-  "$prefix/bin/c++" -std=c++23 -O0 -g0 -fno-sanitize=undefined -isystem "$prefix/include" \
-    -c "$work/boost_json.cpp" -o "$work/boost_json.o"
-  "$prefix/bin/ar" rcs "$prefix/lib/libboost_json.a" "$work/boost_json.o"
+  for library in json url; do
+    echo "#include <boost/$library/src.hpp>" > "$work/boost_$library.cpp"
+    "$prefix/bin/c++" -std=c++23 -O0 -g0 -fno-sanitize=undefined -isystem "$prefix/include" \
+      -c "$work/boost_$library.cpp" -o "$work/boost_$library.o"
+    "$prefix/bin/ar" rcs "$prefix/lib/libboost_$library.a" "$work/boost_$library.o"
+  done
 fi
 
 # The symbols of a C++ library depend on the standard library, so a stand-in defines those that bruit uses.

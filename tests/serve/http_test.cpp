@@ -11,7 +11,8 @@ using testing::IsEmpty;
 using testing::Pair;
 
 TEST(Target, IsSplitAndDecoded) {
-  const Target target = parse_target("/store/broadcast/a%20b/node-logs/n0.log?a=1&b=x%2Fy+z");
+  const Target target =
+      parse_target("/store/broadcast/a%20b/node-logs/n0.log?a=1&b=x%2Fy+z").value();
   EXPECT_THAT(target.path, ElementsAre("store", "broadcast", "a b", "node-logs", "n0.log"));
   EXPECT_THAT(target.query, ElementsAre(Pair("a", "1"), Pair("b", "x/y z")));
   EXPECT_EQ(target.argument("b"), "x/y z");
@@ -19,19 +20,19 @@ TEST(Target, IsSplitAndDecoded) {
 }
 
 TEST(Target, KeepsWhatWouldLeadUpwardsForWhoeverOpensFiles) {
-  EXPECT_THAT(parse_target("/store/../x/%2e%2e/..%2fy").path,
+  EXPECT_THAT(parse_target("/store/../x/%2e%2e/..%2fy").value().path,
               ElementsAre("store", "..", "x", "..", "../y"));
 }
 
 TEST(Target, OfTheFrontPageIsEmpty) {
-  EXPECT_THAT(parse_target("/").path, IsEmpty());
-  EXPECT_THAT(parse_target("").path, IsEmpty());
-  EXPECT_THAT(parse_target("//").path, IsEmpty());
+  EXPECT_THAT(parse_target("/").value().path, IsEmpty());
+  EXPECT_THAT(parse_target("//").value().path, IsEmpty());
 }
 
-TEST(Target, TakesBrokenCodesAsTheyAre) {
-  EXPECT_THAT(parse_target("/%zz%4/100%").path, ElementsAre("%zz%4", "100%"));
-  EXPECT_THAT(parse_target("/?&&a&=b").query, ElementsAre(Pair("a", ""), Pair("", "b")));
+TEST(Target, IsRefusedIfItIsNoValidPath) {
+  for (const char* target : {"", "live", "/%zz", "/100%", "/a b"}) {
+    EXPECT_FALSE(parse_target(target).has_value()) << target;
+  }
 }
 
 TEST(Responses, SayErrorsAsJson) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -43,8 +44,8 @@ struct Target {
   std::string_view argument(std::string_view name) const;
 };
 
-// Takes anything: a "%" that begins no code stands for itself.
-Target parse_target(std::string_view target);
+// Returns nothing unless `target` has the origin form of RFC 9112.
+std::optional<Target> parse_target(std::string_view target);
 
 Response text_response(unsigned status, std::string text);
 Response json_response(std::string json);

@@ -184,7 +184,7 @@ Response refusal_without_token(const Target& target) {
 }  // namespace
 
 bool Site::takes_long(const Request& request) {
-  const std::vector<std::string> path = parse_target(request.target).path;
+  const std::vector<std::string> path = parse_target(request.target).value_or(Target{}).path;
   return request.method == Method::post ||
          (path.size() > 2 && (path[0] == "report" || (path[0] == "api" && path[1] == "check")));
 }
@@ -200,12 +200,15 @@ Response Site::respond(const Request& request) const {
     return text_response(
         403, "This host name is not allowed. Add it with --host, or use one of:" + names + "\n");
   }
-  const Target target = parse_target(request.target);
-  const bool logs_in = has_token_in_query(target, options_.token);
-  if (!logs_in && !is_public(target) && !has_token_in_cookie(request, options_.token)) {
-    return refusal_without_token(target);
+  const std::optional<Target> target = parse_target(request.target);
+  if (!target) {
+    return text_response(400, "The URL is not valid. Percent-encode its special characters.\n");
   }
-  Response response = route(target, request);
+  const bool logs_in = has_token_in_query(*target, options_.token);
+  if (!logs_in && !is_public(*target) && !has_token_in_cookie(request, options_.token)) {
+    return refusal_without_token(*target);
+  }
+  Response response = route(*target, request);
   if (logs_in) response.cookie = token_cookie(request, options_.token);
   return response;
 }
