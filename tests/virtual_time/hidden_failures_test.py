@@ -115,6 +115,9 @@ class WrongData(Case):
 
     def test_a_run_that_compares_nothing_does_not_pass(self):
         self.assertIn("no-final-read", findings_of(self.liar("g-counter", "refuses-final-reads", status=2), "doubt"))
+        idle = ["-w", "lin-kv", "--rate", 0, "--time-limit", 1, "--no-report", *python(NODES / "liar.py", "forgets")]
+        self.assertIn("unchecked-history", findings_of(self.virtual(*idle, status=2), "doubt"))
+        self.virtual("--no-complete", *idle, status=0)
         for command in "test", "hunt":
             run = self.bruit(command, "-w", "txn-list-append", "--consistency-models", "linearizable",
                              *python(NODES / "liar.py", "invents"), status=254)

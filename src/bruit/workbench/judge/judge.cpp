@@ -370,6 +370,12 @@ class Judge {
            std::ranges::any_of(ops, [&](const Op& op) { return is_ok(op) && is_addition(op); });
   }
 
+  // A schedule may replace the load, even by none, as a search does to test idle nodes.
+  bool has_idle_load() const {
+    const auto& schedule = options_.faults.scenario;
+    return options_.load.rate == 0 && !(schedule && schedule->operations);
+  }
+
   void note_unchecked_operations() {
     const Severity severity = policy_.is_complete ? Severity::doubt : Severity::note;
     if (was_nothing_compared(options_.load.workload, evidence_.history)) {
@@ -378,6 +384,9 @@ class Judge {
     } else if (is_final_set_unread()) {
       add(finding_kinds::no_final_read, severity,
           {"No final read succeeded, so nothing shows that the nodes have kept their values."});
+    } else if (has_idle_load() && verdict_.validity() == Validity::valid) {
+      add(finding_kinds::unchecked_history, severity,
+          {"The load had no operation, so nothing was checked.", "Use a --rate above 0."});
     }
     if (policy_.allows_failures) note_allowed_failures();
   }
