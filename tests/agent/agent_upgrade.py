@@ -5,11 +5,10 @@
 
 Each host runs `bruit-agent subscribe --cursor`, which is upgraded with its agent. The script exits with status 1 unless
 every subscriber prints every acknowledged value, in the order of its publisher, and meets no gap. All agents must also
-end with the same keys, as the acknowledged writes, deletes and times to live have left them. An old agent without keys
-gets only values until it is upgraded.
+end with the same keys, as the acknowledged writes, deletes and times to live have left them.
 
-No agent may refuse a peer, and a key and a value must reach the agents of the other release within 2 s. Releases before
-0.5 have other wire versions, so they need --partitioned, which waives both. The script needs redis-py.
+No agent may refuse a peer, and a key and a value must reach the agents of the other release within 2 s. The script
+needs redis-py.
 """
 
 import argparse
@@ -289,8 +288,6 @@ def upgrade(hosts: list[Host], arguments: argparse.Namespace) -> bool:
         host.start(arguments.old_agent)
     if not wait_for(lambda: all(host.members() == len(hosts) for host in hosts)):
         raise RuntimeError("The old agents did not form a cluster:\n" + hosts[0].log())
-    had_keys = subprocess.run([arguments.old_agent, "set", "--socket", hosts[0].socket, "--ttl", "1ms", "probe", "1"],
-                              capture_output=True, timeout=PATIENCE, check=False).returncode == 0
     publishers = [Publisher(host, arguments.rate) for host in hosts]
     writers = [Writer(host, arguments.key_rate) for host in hosts]
     clients: list[Publisher | Writer] = [*publishers, *writers]
@@ -307,11 +304,11 @@ def upgrade(hosts: list[Host], arguments: argparse.Namespace) -> bool:
         host.start(arguments.new_agent)
         if not wait_for(host.is_ready):
             raise RuntimeError(f"Agent {host.name} did not become ready:\n{host.log()}")
-        crossings += time_crossings([] if arguments.partitioned else hosts, arguments.seconds)
+        crossings += time_crossings(hosts, arguments.seconds)
         after, writes_after = len(publisher.acknowledged) - before, writer.acknowledged - writes_before
         print(f"{host.name}: upgraded after {before} acknowledged values and {writes_before} changes of keys, "
               f"and acknowledged {after} and {writes_after} more")
-        is_loaded = is_loaded and min(before, after, writes_after) > 0 and (writes_before > 0 or not had_keys)
+        is_loaded = is_loaded and min(before, after, writes_before, writes_after) > 0
     for client in clients:
         client.ends.set()
         client.join()
@@ -322,12 +319,10 @@ def upgrade(hosts: list[Host], arguments: argparse.Namespace) -> bool:
     results = [is_loaded, *(check(host, acknowledged, arguments.kill) for host in hosts), check_keys(hosts, outcomes)]
     for host in hosts:
         host.stop(kills_agent=True)
-    if not arguments.partitioned:
-        refusals = sum(host.refusals for host in hosts)
-        print(f"{refusals} peers were refused, and the slowest of {len(crossings)} writes reached the other release "
-              f"after {max(crossings):.3f} s")
-        results += [refusals == 0, max(crossings) <= CROSSING_MAX]
-    return all(results)
+    refusals = sum(host.refusals for host in hosts)
+    print(f"{refusals} peers were refused, and the slowest of {len(crossings)} writes reached the other release "
+          f"after {max(crossings):.3f} s")
+    return all(results) and refusals == 0 and max(crossings) <= CROSSING_MAX
 
 
 def main() -> int:
@@ -341,10 +336,9 @@ def main() -> int:
     parser.add_argument("--in-memory", action="store_true", help="run the agents without data directories")
     parser.add_argument("--avoid-hub", nargs="+", choices=list("abc"), default=[],
                         help="give that flag to the new agents of these hosts; a is the oldest")
-    parser.add_argument("--partitioned", action="store_true", help="the releases have no common wire version")
     arguments = parser.parse_args()
-    if arguments.in_memory and (arguments.kill or arguments.partitioned):
-        parser.error("an agent in memory must hand over, which --kill and --partitioned prevent")
+    if arguments.in_memory and arguments.kill:
+        parser.error("an agent in memory must hand over, which --kill prevents")
     with tempfile.TemporaryDirectory(prefix="bruit-upgrade-") as name:
         directory = Path(name)
         (directory / "key").touch(0o600)

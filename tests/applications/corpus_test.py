@@ -29,10 +29,10 @@ class CorpusCase:
             shutil.copy(EXAMPLES / "payments" / script, self.directory)
         self.directory.chmod(0o755)  # Root runs PostgreSQL as nobody.
 
-    def bruit(self, command, name, *arguments, status, release="faulty", program="BRUIT"):
+    def bruit(self, command, name, *arguments, status, release="faulty"):
         environment = {each: os.environ[each] for each in INHERITED_VARIABLES if each in os.environ}
         environment |= self.environment(release)
-        ended = subprocess.run([os.environ[program], command, *map(str, arguments), "--app", f"{name}.toml",
+        ended = subprocess.run([os.environ["BRUIT"], command, *map(str, arguments), "--app", f"{name}.toml",
                                 "--date", DATE, "--json", "-"],
                                cwd=self.directory, env=environment, capture_output=True, text=True)
         self.output = ended.stderr

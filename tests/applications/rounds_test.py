@@ -8,7 +8,7 @@ import sys
 import unittest
 
 from corpus_test import CORPUS, FOUND_AFTER, CorpusCase
-from examples_test import EXAMPLES, cpu_seconds
+from examples_test import EXAMPLES
 from races_test import IDLE
 
 ROUND_SIZES_OF_0_9 = {"shop": 149, "signup": 144, "jobs": 294, "lock": 155, "payments": 259}
@@ -38,8 +38,8 @@ class RoundCase(CorpusCase):
         return {"NODE_PATH": f"{os.environ['CORPUS_PACKAGES']}/{packages}/node_modules",
                 "BUG": "none" if release == "fixed" else "some"}
 
-    def clean_round(self, name, **options):
-        results = self.bruit("hunt", name, "--seed", 1, status=0, release="fixed", **options)
+    def clean_round(self, name):
+        results = self.bruit("hunt", name, "--seed", 1, status=0, release="fixed")
         self.assertEqual(results["application"]["finished_rounds"], 1, self.output)
         return results
 
@@ -54,18 +54,6 @@ class Costs(RoundCase, unittest.TestCase):
             size += results["application"]["round_size"]
         show(f"up to {size} tests, against {sum(ROUND_SIZES_OF_0_9.values())}")
         self.assertLessEqual(size, 1.5 * sum(ROUND_SIZES_OF_0_9.values()))
-
-    @unittest.skipUnless("OLD_BRUIT" in os.environ, "OLD_BRUIT names no program to compare with")
-    def test_they_take_at_most_twice_the_cpu_time(self):
-        seconds = {"OLD_BRUIT": 0, "BRUIT": 0}
-        for name in ROUND_SIZES_OF_0_9:
-            for program in seconds:
-                self.use(EXAMPLES / name)
-                before = cpu_seconds()
-                self.clean_round("bruit", program=program)
-                seconds[program] += cpu_seconds() - before
-        show(f"{seconds['BRUIT']:.0f} s, against {seconds['OLD_BRUIT']:.0f} s")
-        self.assertLessEqual(seconds["BRUIT"], 2 * seconds["OLD_BRUIT"])
 
     def test_the_known_bugs_need_at_most_twice_as_many_tests_in_the_median(self):
         ratios = []

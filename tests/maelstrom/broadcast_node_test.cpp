@@ -143,8 +143,8 @@ TEST_F(BroadcastNodeTest, MessagesBetweenNodesAreAcceptedFromPeersOnly) {
   EXPECT_EQ(asked(), "");
 }
 
-TEST_F(BroadcastNodeTest, LogsThatAPeerUsesAnEarlierWireVersion) {
-  node.give("n2", R"("type":"hello","sender":7,"times":[1000,null,null],"path":[1])");
+TEST_F(BroadcastNodeTest, LogsThatAPeerUsesAnotherWireVersion) {
+  node.give("n2", R"("type":"gather","wire":6)");
   EXPECT_THAT(node.take_log(), HasSubstr("the peer runs an incompatible version of bruit"));
   EXPECT_EQ(asked(), "");
 }

@@ -104,15 +104,11 @@ TEST(RoundsCodec, ReadsAnEmptyRunAsNoEntries) {
 }
 
 TEST(RoundsCodec, RefusesAPeerOfAnotherWireVersion) {
-  for (const std::string type : {"gather", "scatter", "push", "hello", "seek"}) {
-    EXPECT_EQ(decoding_error(R"("type":")" + type + R"(","sender":7,"times":[1000,null,null])"),
-              "10 the peer runs an incompatible version of bruit: it uses an earlier wire version, "
+  for (const std::string type : {"gather", "scatter", "push", "exchange"}) {
+    EXPECT_EQ(decoding_error(R"("type":")" + type + R"(","wire":6)"),
+              "10 the peer runs an incompatible version of bruit: it uses wire version 6, "
               "and this node uses version 5; run the same release on all nodes");
   }
-  EXPECT_NE(decoding_error(R"("type":"exchange","wire":6)").find("it uses wire version 6"),
-            std::string::npos);
-  EXPECT_EQ(decoding_error(R"("type":"hello","wire":5)"),
-            "10 wire version 5 has no message of this type");
 }
 
 TEST(RoundsCodec, NamesTheFieldThatIsWrong) {

@@ -38,16 +38,14 @@ core::Message decode_ack(const json::object& body) {
   return core::Ack{required_unsigned(body, "id")};
 }
 
-constexpr std::size_t retired_kinds = 2;
 constexpr std::size_t key_kinds = 5;  // a fixed list of members has no keys
 constexpr std::array kinds{
     Kind{"rumor", decode_rumor},       Kind{"batch", decode_batch},
     Kind{"ack", decode_ack},           Kind{"gather", decode_gather},
     Kind{"scatter", decode_scatter},   Kind{"push", decode_push},
     Kind{"exchange", decode_exchange}, Kind{"roster", decode_roster},
-    Kind{"hello", refuse_retired_type}, Kind{"seek", refuse_retired_type},
 };
-static_assert(kinds.size() + key_kinds == std::variant_size_v<core::Message> + retired_kinds,
+static_assert(kinds.size() + key_kinds == std::variant_size_v<core::Message>,
               "every alternative has a form");
 
 constexpr auto types = [] {

@@ -25,7 +25,7 @@ inline constexpr std::size_t broadcast_value_depth_limit = 64;
 // `field` if it is nested too deeply.
 core::Value to_value(const json::value& value, std::string_view field);
 
-// The types that decode_broadcast() understands, or refuses as those of an earlier wire version.
+// The types that decode_broadcast() understands.
 std::span<const std::string_view> broadcast_message_types();
 
 // Appends the members of the message's body, `type` included, without braces.

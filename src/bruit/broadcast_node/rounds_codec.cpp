@@ -270,15 +270,12 @@ class Reader {
 };
 
 void require_wire_version(const json::object& body) {
-  const bool has_version = body.contains("wire");
-  const std::uint64_t version = has_version ? required_unsigned(body, "wire") : 0;
+  const std::uint64_t version = required_unsigned(body, "wire");
   if (version == json_wire_version) return;
   throw RpcError(ErrorCode::not_supported,
-                 "the peer runs an incompatible version of bruit: it uses " +
-                     (has_version ? "wire version " + std::to_string(version)
-                                  : std::string("an earlier wire version")) +
-                     ", and this node uses version " + std::to_string(json_wire_version) +
-                     "; run the same release on all nodes");
+                 "the peer runs an incompatible version of bruit: it uses wire version " +
+                     std::to_string(version) + ", and this node uses version " +
+                     std::to_string(json_wire_version) + "; run the same release on all nodes");
 }
 
 template <typename Message>
@@ -309,11 +306,5 @@ core::Message decode_scatter(const json::object& body) { return decode<rounds::S
 core::Message decode_push(const json::object& body) { return decode<rounds::Push>(body); }
 core::Message decode_exchange(const json::object& body) { return decode<rounds::Exchange>(body); }
 core::Message decode_roster(const json::object& body) { return decode<core::roster::Update>(body); }
-
-core::Message refuse_retired_type(const json::object& body) {
-  require_wire_version(body);
-  throw RpcError(ErrorCode::not_supported, "wire version " + std::to_string(json_wire_version) +
-                                               " has no message of this type");
-}
 
 }  // namespace bruit::maelstrom

@@ -21,7 +21,7 @@
 
 namespace bruit::maelstrom {
 
-// Rises with every incompatible change. The messages of earlier versions have no `wire` field.
+// Rises with every incompatible change.
 inline constexpr std::uint64_t json_wire_version = 5;
 
 // Append the members of a body, `type` included, without braces.
@@ -44,7 +44,5 @@ core::Message decode_scatter(const boost::json::object& body);
 core::Message decode_push(const boost::json::object& body);
 core::Message decode_exchange(const boost::json::object& body);
 core::Message decode_roster(const boost::json::object& body);
-// Throws for a type that only earlier wire versions have.
-core::Message refuse_retired_type(const boost::json::object& body);
 
 }  // namespace bruit::maelstrom
