@@ -201,6 +201,12 @@ TEST_F(SiteTest, SendsNothingFromOutsideTheStore) {
   }
 }
 
+TEST_F(SiteTest, HasNoPageForAnInvalidUrl) {
+  const Response response = get("/100%");
+  EXPECT_EQ(response.status, 404U);
+  EXPECT_THAT(std::get<std::string>(response.body), HasSubstr("The URL is not valid"));
+}
+
 TEST_F(SiteTest, AnswersOnlyUnderItsOwnNames) {
   EXPECT_EQ(get("/", "localhost").status, 200U);
   EXPECT_EQ(get("/", "127.0.0.1:8080").status, 200U);

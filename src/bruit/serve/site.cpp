@@ -202,7 +202,7 @@ Response Site::respond(const Request& request) const {
   }
   const std::optional<Target> target = parse_target(request.target);
   if (!target) {
-    return text_response(400, "The URL is not valid. Percent-encode its special characters.\n");
+    return text_response(404, "The URL is not valid. Percent-encode its special characters.\n");
   }
   const bool logs_in = has_token_in_query(*target, options_.token);
   if (!logs_in && !is_public(*target) && !has_token_in_cookie(request, options_.token)) {
