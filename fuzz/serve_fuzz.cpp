@@ -22,7 +22,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   require(std::holds_alternative<std::string>(response.body));
   try {
     const auto options = parse_live_request(text);
-    require(!options.test.nodes.empty() && options.test.nodes.size() <= live_nodes_max);
+    const auto& nodes = options.test.load.nodes;
+    require(!nodes.empty() && nodes.size() <= live_nodes_max);
   } catch (const LiveRequestError&) {
   }
   return 0;
