@@ -179,6 +179,7 @@ restart_record() { with_agent data a TERM due_message; }
 prices() {
   echo "$1: $(redis MGET price:1 price:2 price:3 price:12 | paste -sd,)"
   echo "$1: $(redis DBSIZE) keys, $(redis XLEN prices) messages"
+  echo "$1: $(redis -n 3 GET other) in database 3"
   redis SET price:1 changed
 }
 # Its latest writes are only in the write-ahead log.
