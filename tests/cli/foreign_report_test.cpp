@@ -156,5 +156,14 @@ TEST_F(ForeignReport, WritesThePageElsewhereButNeverOverItsInput) {
   EXPECT_EQ(read_file(history), stale_read);
 }
 
+TEST_F(ForeignReport, ReplacesOnlyItsOwnPageUnlessThatFileIsNamed) {
+  const std::string history = write("h.edn", stale_read);
+  const std::string page = write("h.html", "<!doctype html>mine");
+  EXPECT_EQ(run("report", {history}).code, 254);
+  EXPECT_EQ(read_file(page), "<!doctype html>mine");
+  EXPECT_EQ(run("report", {history, "-o", page}).code, 0);
+  EXPECT_EQ(run("report", {history}).code, 0);
+}
+
 }  // namespace
 }  // namespace bruit::cli::foreign_report_test

@@ -4,6 +4,7 @@
 #include <CLI/App.hpp>
 #include <CLI/Error.hpp>
 #include <filesystem>
+#include <fstream>
 #include <memory>
 #include <string>
 #include <system_error>
@@ -18,6 +19,14 @@
 
 namespace bruit::cli {
 namespace {
+
+// The pages of all releases have this comment in their head.
+bool is_page_of_bruit(const std::filesystem::path& file) {
+  constexpr std::size_t head_size = 1024;
+  std::string head(head_size, '\0');
+  std::ifstream(file).read(head.data(), std::ssize(head));
+  return head.contains("<!-- Bodies of messages come from programs under test");
+}
 
 struct ReportCommand {
   RunArgument run;
@@ -42,6 +51,11 @@ struct ReportCommand {
       throw CLI::ValidationError("--output",
                                  fmt::format("{} is {}; choose another file for the page", output,
                                              is_special ? "not a regular file" : "the input"));
+    }
+    if (output.empty() && fs::exists(status) && (is_special || !is_page_of_bruit(page))) {
+      throw CLI::ValidationError(fmt::format(
+          "{} exists, and is not a report of bruit. Name a file for the page with -o",
+          page.string()));
     }
     ExaminedRun examined = examine_run(path, run);
     for (const std::string& note : examined.diagnosis.notes) terminal::warn("note: {}\n", note);
