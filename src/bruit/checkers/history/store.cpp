@@ -151,7 +151,12 @@ void make_store(const fs::path& root) {
   // Only its owner can close a store, and some file systems have no modes.
   std::error_code ignored;
   fs::permissions(root, fs::perms::group_all | fs::perms::others_all, fs::perm_options::remove, ignored);
-  if (fs::is_empty(root, ignored)) std::ofstream(root / ignore_file_name) << store_mark << "\n*\n";
+  // The runs of a store that git keeps by such a file are not meant to be committed.
+  const bool is_kept = fs::exists(root / ".gitkeep", ignored) || fs::exists(root / ".keep", ignored);
+  const bool is_unused = std::ranges::all_of(fs::directory_iterator(root, ignored), [](const auto& entry) {
+    return is_stray_file(entry.path().filename());
+  });
+  if (is_kept || is_unused) std::ofstream(root / ignore_file_name, std::ios::noreplace) << store_mark << "\n*\n";
 }
 
 void remove_unused_store(const fs::path& root) {

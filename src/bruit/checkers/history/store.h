@@ -62,9 +62,9 @@ void write_whole_file(const std::filesystem::path& path, std::string_view conten
 // Also removes the directories that a program has made read-only. Errors are ignored.
 void remove_tree(const std::filesystem::path& path);
 
-// Makes the directory of a store, unless it exists, and closes it to other users. An empty one gets
-// a .gitignore that hides all of it, and marks it as bruit's. Throws StoreError, also for a directory
-// that has neither that mark nor the layout above.
+// Makes the directory of a store, unless it exists, and closes it to other users. One without runs,
+// or with a .gitkeep, gets a .gitignore that hides all of it, and marks it as bruit's. Throws
+// StoreError, also for a directory that has neither that mark nor the layout above.
 void make_store(const std::filesystem::path& root);
 // Removes a store that has nothing but that file. Errors are ignored.
 void remove_unused_store(const std::filesystem::path& root);
