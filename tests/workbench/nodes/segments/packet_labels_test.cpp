@@ -133,7 +133,14 @@ TEST(PacketLabels, StatementsHaveNoLiteralsOrComments) {
   };
   EXPECT_EQ(of_postgresql("SELECT a1 FROM t WHERE b = 'it''s' OR c = 42 /* secret */"),
             "SELECT a1 FROM t WHERE b = ? OR c = ?");
-  EXPECT_EQ(of_postgresql("SELECT $x$secret$x$, E'a\\'secret', $1 -- secret"), "SELECT ?, E?, $1");
+  EXPECT_EQ(of_postgresql("SELECT $x$secret$x$, E'a\\\\', $1 -- secret"), "SELECT ?, E?, $1");
+  EXPECT_EQ(of_postgresql("SELECT a AS \"it's\", \"--\", 'secret'"), "SELECT a AS it's, --, ?");
+  EXPECT_EQ(of_postgresql("SELECT /* /* */ it's */ 'secret', $é$secret$é$"), "SELECT ?, ?");
+  for (const char* const sql : {R"(E'a\'secret')", R"(E'a''\'secret')", R"(E'a\', 'secret')"}) {
+    EXPECT_EQ(of_postgresql(sql), "E?") << sql;
+  }
+  EXPECT_EQ(labels_of({mysql_talk.front(), mysql(0, "\x03SET `it's` = --\tit's\n'secret'")}).back(),
+            "SET it's = ?");
   EXPECT_EQ(of_postgresql("ALTER USER me PASSWORD 'cut off"), "ALTER USER me PASSWORD ?");
   EXPECT_EQ(labels_of({mysql_talk.front(), mysql(0, "\x03SET a = \"secret\", b = 'a\\'secret'")}),
             (Labels{"greeting", "SET a = ?, b = ?"}));

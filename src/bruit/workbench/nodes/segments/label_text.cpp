@@ -32,33 +32,52 @@ std::size_t size_until(std::string_view text, std::string_view closing, std::siz
   return end == std::string_view::npos ? text.size() : end + closing.size();
 }
 
-// A doubled quote is taken for the end of one string and the start of the next.
-std::size_t size_of_string(std::string_view sql, bool has_escapes) {
-  for (std::size_t at = 1; at < sql.size(); ++at) {
-    if (sql[at] == sql.front()) return at + 1;
-    if (sql[at] == '\\' && has_escapes) ++at;
-  }
-  return sql.size();
+// A doubled quote is taken for the end of one string and the start of the next. Whether a backslash
+// escapes a quote depends on a prefix and on settings of the server, so all the rest may be a
+// string.
+std::size_t size_of_string(std::string_view sql) {
+  const std::size_t size = size_until(sql, sql.substr(0, 1), 1);
+  const std::size_t backslashes = size - 2 - sql.substr(0, size - 1).find_last_not_of('\\');
+  return backslashes % 2 == 0 ? size : sql.size();
 }
 
-// These two return 0 unless `sql` begins with a comment or a literal. "Lexical Structure" in
-// PostgreSQL's manual and "Literal Values" in MySQL's describe them.
+// PostgreSQL's comments nest.
+std::size_t size_of_block_comment(std::string_view sql, SqlDialect dialect) {
+  std::size_t at = 2;
+  for (int depth = 1; depth > 0 && at < sql.size(); ++at) {
+    const std::string_view pair = sql.substr(at, 2);
+    const int step = pair == "*/" ? -1 : pair == "/*" && dialect != SqlDialect::mysql ? 1 : 0;
+    depth += step;
+    if (step != 0) ++at;
+  }
+  return at;
+}
+
+// These three return 0 unless `sql` begins with such a token. "Lexical Structure" in PostgreSQL's
+// manual and "Language Structure" in MySQL's describe them.
 std::size_t size_of_comment(std::string_view sql, SqlDialect dialect) {
-  if (sql.starts_with("/*")) return size_until(sql, "*/", 2);
+  if (sql.starts_with("/*")) return size_of_block_comment(sql, dialect);
+  const bool has_blank = sql.size() > 2 && static_cast<unsigned char>(sql[2]) <= ' ';
   const bool ends_with_line = dialect == SqlDialect::mysql
-                                  ? sql.starts_with("-- ") || sql.starts_with('#')
+                                  ? (sql.starts_with("--") && has_blank) || sql.starts_with('#')
                                   : sql.starts_with("--");
   return ends_with_line ? size_until(sql, "\n", 0) : 0;
 }
 
+std::size_t size_of_quoted_name(std::string_view sql, SqlDialect dialect) {
+  const std::string_view quote = dialect == SqlDialect::mysql ? "`" : "\"";
+  return sql.starts_with(quote) ? size_until(sql, quote, 1) : 0;
+}
+
 std::size_t size_of_literal(std::string_view sql, char previous, SqlDialect dialect) {
   const bool is_mysql = dialect == SqlDialect::mysql;
-  if (sql.starts_with('\'') || (is_mysql && sql.starts_with('"'))) {
-    return size_of_string(sql, is_mysql || previous == 'E' || previous == 'e');
-  }
-  if (is_of_identifier(previous) || previous == '$') return 0;
-  const auto word = static_cast<std::size_t>(
-      std::ranges::find_if_not(sql.substr(1), is_of_identifier) - sql.begin());
+  if (sql.starts_with('\'') || (is_mysql && sql.starts_with('"'))) return size_of_string(sql);
+  const auto is_of_name = [](char letter) {
+    return is_of_identifier(letter) || static_cast<unsigned char>(letter) > '\x7f';
+  };
+  if (is_of_name(previous) || previous == '$') return 0;
+  const auto word =
+      static_cast<std::size_t>(std::ranges::find_if_not(sql.substr(1), is_of_name) - sql.begin());
   if (is_label_digit(sql.front())) return word;
   const bool is_dollar_quote =
       !is_mysql && sql.starts_with('$') && sql.substr(word).starts_with('$');
@@ -113,9 +132,10 @@ std::string without_literals(std::string_view sql, SqlDialect dialect) {
     } else if (size = size_of_literal(sql, text.empty() ? ' ' : text.back(), dialect); size > 0) {
       if (!text.ends_with('?')) text += '?';
     } else {
-      text += sql.front();
+      size = std::max<std::size_t>(size_of_quoted_name(sql, dialect), 1);
+      text += sql.substr(0, std::min(size, statement_size_max));
     }
-    sql.remove_prefix(std::max<std::size_t>(size, 1));
+    sql.remove_prefix(size);
   }
   return text;
 }

@@ -237,6 +237,8 @@ std::string label_of_mysql(LabelledConnection& connection, std::string_view byte
   if (type == execute) return run(prepared_statement(connection, body.substr(0, mysql_id_size)));
   if (type != query && type != prepare) return type == ping ? "ping" : type == quit ? "quit" : "";
   if (body.starts_with(std::string_view("\0\1", 2))) body.remove_prefix(2);  // no query attributes
+  // The values of query attributes would come before the statement.
+  if (type == query && body.size() > 1 && body[1] == '\1') return run("a query with attributes");
   if (type == query) return run(without_literals(body, SqlDialect::mysql));
   connection.latest = without_literals(body, SqlDialect::mysql);
   return as_label("PREPARE " + connection.latest);
