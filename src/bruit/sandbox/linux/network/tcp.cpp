@@ -321,7 +321,8 @@ Socket& Network::accept(Socket& sender) {
   return accepted;
 }
 
-// The reset comes from a socket that exists only to send it.
+// The reset comes from a socket that exists only to send it. It does not overtake what the closed
+// peer has in flight, or a client would miss the reply of a server that ignores the request's end.
 void Network::refuse(Socket& sender) {
   Socket& kernel = create(*route(sender.host, sender.remote), Protocol::tcp, sender.remote.is_ipv6);
   kernel.is_closed = true;
@@ -330,6 +331,14 @@ void Network::refuse(Socket& sender) {
   kernel.connection.peer = sender.id;
   kernel.connection.client = sender.connection.client != 0 ? 0 : sender.id;
   send(kernel, PacketKind::reset);
+  if (const Socket* const peer = find(sender.connection.peer);
+      peer != nullptr && peer->connection.backoff == Nanos::zero()) {
+    Nanos& due = kernel.connection.outbox.front().due;
+    for (const Segment& earlier : peer->connection.outbox) {
+      if (earlier.due != never) due = std::max(due, earlier.due);
+    }
+    set_timer(kernel);
+  }
   sender.connection.answer = kernel.id;
   await_acknowledgement(sender, first_retransmission);
 }
