@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "bruit/basics/excerpt.h"
+#include "bruit/workbench/nodes/applications/shell_tokens.h"
 
 namespace bruit::workbench {
 namespace {
@@ -26,7 +27,7 @@ bool is_word_among(std::string_view word, std::initializer_list<std::string_view
   return std::ranges::count(words, word) > 0;
 }
 
-// Finds the commands that line breaks, `;` and `&&` separate, by the rules of POSIX, 2.2 to 2.4.
+// Finds the commands that line breaks, `;` and `&&` separate.
 class ScriptScanner {
  public:
   explicit ScriptScanner(std::string_view text) : text_(text) {}
@@ -37,31 +38,23 @@ class ScriptScanner {
     for (const std::string_view sign : {"$?", "${?", "<<", "PIPESTATUS"}) {
       if (text_.contains(sign)) return {};
     }
-    while (at_ < text_.size() && is_understood_) take_token();
-    return is_understood_ && depth_ == 0 ? std::move(commands_) : std::vector<ScriptCommand>();
+    const ShellTokens script = split_shell_script(text_);
+    for (const auto& [text, is_operator] : script.tokens) {
+      is_operator ? take_operator(text) : take_word(text);
+    }
+    if (!script.is_whole || !is_understood_ || depth_ != 0) return {};
+    return std::move(commands_);
   }
 
  private:
-  bool take(std::string_view sign) {
-    const bool is_next = text_.substr(at_).starts_with(sign);
-    if (is_next) at_ += sign.size();
-    return is_next;
-  }
-
-  void take_token() {
-    if (take(" ") || take("\t") || take("\\\n")) return;
-    if (text_[at_] == '#') {
-      at_ = std::min(text_.find('\n', at_), text_.size());
-    } else if (take("&&")) {
+  void take_operator(std::string_view sign) {
+    if (sign == "&&") {
       separate(/*is_and=*/true);
-    } else if (take("\n") || take(";")) {
+    } else if (sign == "\n" || sign == ";") {
       if (!awaits_operand_) separate(/*is_and=*/false);
-    } else if (take("||") || take("|")) {
-      awaits_operand_ = begins_command_ = true;
-    } else if (take("&")) {
-      begins_command_ = true;
     } else {
-      take_word();
+      begins_command_ = true;
+      awaits_operand_ = awaits_operand_ || sign != "&";
     }
   }
 
@@ -73,15 +66,13 @@ class ScriptScanner {
     follows_and_ = is_and;
   }
 
-  void take_word() {
-    const std::size_t begin = at_;
-    while (at_ < text_.size() && !std::string_view(" \t\n;&|").contains(text_[at_])) {
-      if (!take(">&") && !take("<&") && !take(">|")) take_part(/*is_quoted=*/false);
-    }
+  void take_word(std::string_view word) {
+    const auto begin = static_cast<std::size_t>(word.data() - text_.data());
+    at_ = begin + word.size();
     if (!std::exchange(is_open_, true)) commands_.push_back({begin, at_, follows_and_});
     commands_.back().end = at_;
     awaits_operand_ = false;
-    note_word(text_.substr(begin, at_ - begin), /*is_first=*/commands_.back().begin == begin);
+    note_word(word, /*is_first=*/commands_.back().begin == begin);
   }
 
   void note_word(std::string_view word, bool is_first) {
@@ -102,52 +93,10 @@ class ScriptScanner {
         word, {"if", "then", "elif", "else", "while", "until", "do", "{", "!", "fi", "done", "}"});
   }
 
-  // One character, or a whole quote, expansion or subshell.
-  void take_part(bool is_quoted) {
-    if (take("\\")) {
-      at_ = std::min(at_ + 1, text_.size());
-    } else if (!is_quoted && take("'")) {
-      take_plainly_until('\'', /*has_escapes=*/false);
-    } else if (take("`")) {
-      take_plainly_until('`', /*has_escapes=*/true);
-    } else if (take("\"")) {
-      take_parts_until("\"", /*is_quoted=*/true);
-    } else if (take("${")) {
-      take_parts_until("}", is_quoted);
-    } else if (take("$(") || (!is_quoted && take("("))) {
-      take_parts_until(")", /*is_quoted=*/false);
-    } else {
-      ++at_;
-    }
-  }
-
-  void take_plainly_until(char end, bool has_escapes) {
-    while (at_ < text_.size() && text_[at_] != end)
-      at_ += has_escapes && text_[at_] == '\\' ? 2 : 1;
-    is_understood_ = is_understood_ && at_ < text_.size();
-    at_ = std::min(at_ + 1, text_.size());
-  }
-
-  // A comment or a `case` in a subshell may have a lone quote or parenthesis.
-  void take_parts_until(std::string_view end, bool is_quoted) {
-    constexpr int nesting_max = 20;
-    is_understood_ = is_understood_ && ++nesting_ <= nesting_max;
-    while (!take(end)) {
-      const std::string_view rest = text_.substr(at_);
-      if (rest.empty() || (end == ")" && (rest.starts_with('#') || rest.starts_with("case ")))) {
-        is_understood_ = false;
-      }
-      if (!is_understood_) return void(at_ = text_.size());
-      take_part(is_quoted);
-    }
-    --nesting_;
-  }
-
   std::string_view text_;
-  std::size_t at_ = 0;
+  std::size_t at_ = 0;  // the end of the latest word
   std::vector<ScriptCommand> commands_;
-  int depth_ = 0;    // of compound commands
-  int nesting_ = 0;  // within a word
+  int depth_ = 0;  // of compound commands
   bool is_understood_ = true;
   bool is_open_ = false;  // The next word belongs to the last of `commands_`.
   bool follows_and_ = false;
