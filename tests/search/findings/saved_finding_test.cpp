@@ -74,12 +74,12 @@ TEST(SavedFinding, ReadsFormat1AndWritesItAgain) {
   EXPECT_EQ(to_text(finding), format_1);
 }
 
-TEST(SavedFinding, Format4HasTheIdentitiesOfItsFailures) {
+TEST(SavedFinding, Format5HasTheIdentitiesOfItsFailures) {
   SavedFinding finding = parse_finding(format_1);
   finding.identities = {"0123456789abcdef", "fedcba9876543210"};
-  EXPECT_THAT(to_text(finding), StartsWith("# finding: 4\n"));
+  EXPECT_THAT(to_text(finding), StartsWith("# finding: 5\n"));
   EXPECT_TRUE(parse_finding(to_text(finding)).knows_identities());
-  finding.has_older_identities = true;
+  finding.identity_format = 3;
   EXPECT_THAT(to_text(finding), StartsWith("# finding: 3\n"));
   EXPECT_FALSE(parse_finding(to_text(finding)).knows_identities());
   EXPECT_EQ(parse_finding(to_text(finding)).identities, finding.identities);

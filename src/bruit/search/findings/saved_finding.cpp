@@ -307,7 +307,6 @@ class FindingParser {
     finding.version = read("bruit", printable);
     finding.violations = read("violation", parse_violations);
     if (format_ > 2) finding.identities = read("identity", parse_identities);
-    finding.has_older_identities = format_ == 3;
     finding.verdict = read("verdict", printable);
     finding.program = read("program", checked_hash);
     finding.subject = read("subject", [](const std::string& value) {
@@ -317,6 +316,10 @@ class FindingParser {
       }
       return static_cast<SavedFinding::Subject>(name - subject_names.begin());
     });
+    // Version 5 has changed only the identities of applications.
+    if (format_ == 3 || (format_ == 4 && finding.subject == SavedFinding::Subject::application)) {
+      finding.identity_format = format_;
+    }
   }
 
   void read_search(SavedFinding& finding) const {
@@ -384,7 +387,9 @@ std::set<std::string> identities_of(const TestOutcome& outcome) {
 bool SavedFinding::has_failure(FailureKey key) const {
   if (knows_identities()) return identities.contains(identity_of(key));
   if (!violations.contains(violation_name_of(key))) return false;
-  const bool has_test = !std::exchange(key.origin, {}).test.empty();
+  if (!key.command.empty() || !key.shape.empty()) key.service.clear();
+  key.origin.context.clear();
+  const bool has_test = identity_format == 3 && !std::exchange(key.origin, {}).test.empty();
   return identities.empty() || has_test || identities.contains(identity_of(key));
 }
 
@@ -393,7 +398,7 @@ void SavedFinding::set_failure(const HuntCase& failed, const TestOutcome& outcom
   has_private_files = outcome.record.seen.application.files.are_private;
   violations = violations_of(outcome);
   identities = identities_of(outcome);
-  has_older_identities = false;
+  identity_format = finding_format;
   verdict = first_sentence_without_paths(outcome.why);
   trace = outcome.is_repeatable() ? outcome.record.repeatability.trace_hash : std::string();
 }
@@ -413,7 +418,7 @@ std::string to_text(const SavedFinding& finding) {
     text += trim(fmt::format("# {}: {}", key, value));
     text += '\n';
   };
-  std::uint64_t format = finding.has_older_identities ? 3 : finding_format;
+  std::uint64_t format = finding.identity_format;
   if (finding.identities.empty()) format = finding.test.is_of_application() ? 2 : 1;
   add("finding", format);
   add("bruit", finding.version);

@@ -16,7 +16,7 @@
 
 namespace bruit::workbench {
 
-inline constexpr std::uint64_t finding_format = 4;
+inline constexpr std::uint64_t finding_format = 5;
 
 struct SavedFinding {
   enum class Subject : std::uint8_t { program, server, strategy, application };
@@ -24,8 +24,9 @@ struct SavedFinding {
   std::string version{};               // of the bruit that wrote it
   std::set<std::string> violations{};  // as violations_of() names them; at least one
   std::set<std::string> identities{};  // of its failures (failure_key.h); none before version 3
-  bool has_older_identities = false;   // They are those of version 3, which has no origins.
-  std::string verdict{};               // its first sentence
+  // The version that has defined them. Version 3 has no origins, and version 4 no contexts.
+  std::uint64_t identity_format = finding_format;
+  std::string verdict{};  // its first sentence
   Subject subject = Subject::program;
   std::string program{};           // its hash
   FileHashes files{};              // that the pilot of an application has read; none in version 1
@@ -45,7 +46,10 @@ struct SavedFinding {
   std::size_t search_line = 0;  // in the file that it was read from, for an error in a value
 
   // Whether `identities` has what --ignore needs.
-  bool knows_identities() const { return !identities.empty() && !has_older_identities; }
+  bool knows_identities() const { return !identities.empty() && identity_format == finding_format; }
+  // Whether each of `identities` is also one of this version, although a failure may have others
+  // now.
+  bool has_valid_identities() const { return !identities.empty() && identity_format >= 4; }
   // Without knows_identities(), it is true if nothing in the finding contradicts the key.
   bool has_failure(FailureKey key) const;
 

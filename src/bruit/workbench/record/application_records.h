@@ -14,11 +14,13 @@
 
 namespace bruit::workbench {
 
-// Where a failure has arisen. It tells apart two failures with the same words, and never has the
-// number of a line.
+// Where a failure has arisen. It tells apart two failures with the same words.
 struct FailureOrigin {
   std::string test{};    // its name, as the runner has printed it
   std::string source{};  // the failing lines of code, if the output has them
+  // Of a step: a hash of the other signs in its output. One bug may have several such hashes, so
+  // they count only where hiding a new bug would be worse than reporting a known one again.
+  std::string context{};
 
   friend auto operator<=>(const FailureOrigin&, const FailureOrigin&) = default;
 };

@@ -24,7 +24,11 @@ std::string family_of(const std::string& kind) {
 }  // namespace
 
 FailureKey key_of(const Verdict::Finding& finding) {
-  const bool is_silent = finding.command.empty() && finding.message.empty();
+  // curl and make report the failures of all services with the same words.
+  const std::string& message = finding.message;
+  const bool is_silent =
+      message.empty() || (finding.origin.source.empty() &&
+                          (message.starts_with("curl: (") || message.contains(": *** [")));
   return {family_of(finding.kind), finding.command, shape_of_message(finding.message),
           is_silent ? finding.struck_service : std::string(), finding.origin};
 }
@@ -35,9 +39,10 @@ bool has_key_like(const FailureKeys& keys, const FailureKey& key) {
 
 std::string identity_of(const FailureKey& key) {
   std::string text = fmt::format("{}\n{}\n{}\n{}", key.kind, key.command, key.shape, key.service);
-  if (key.origin != FailureOrigin()) {
+  if (!key.origin.test.empty() || !key.origin.source.empty()) {
     text += fmt::format("\n{}\n{}", key.origin.test, key.origin.source);
   }
+  if (!key.origin.context.empty()) text += "\n" + key.origin.context;
   return fmt::format("{:016x}", core::fnv1a(std::string_view(text)));
 }
 

@@ -16,14 +16,14 @@ struct FailureKey {
   std::string command{};  // of a step, if the shell has told which one failed
   std::string shape{};    // of its message
   // That the first fault has struck. One bug is often reached by several faults, so this is set
-  // only if the failure has neither a command nor a message.
+  // only if the check has said nothing in its own words.
   std::string service{};
   FailureOrigin origin{};
 
   // Whether a test with other faults, or with none, has failed in the same way.
   bool is_like(const FailureKey& other) const {
     return kind == other.kind && command == other.command && shape == other.shape &&
-           origin == other.origin;
+           origin.test == other.origin.test && origin.source == other.origin.source;
   }
   friend auto operator<=>(const FailureKey&, const FailureKey&) = default;
 };

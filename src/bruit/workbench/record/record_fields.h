@@ -27,6 +27,7 @@ void each_field(Of<LinkRate> auto& value, auto& field) {
 void each_field(Of<FailureOrigin> auto& value, auto& field) {
   field("test", value.test);
   field("source", value.source);
+  field("context", value.context);
 }
 
 void each_field(Of<Verdict::Finding> auto& value, auto& field) {

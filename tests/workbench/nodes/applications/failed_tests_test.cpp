@@ -37,6 +37,18 @@ AssertionError: 2 != 1
 Ran 1 test in 0.00{1}s
 
 FAILED (failures=1))"},
+    {"Playwright", "expect(received).toBe(expected)", R"(Running 2 tests using 1 worker
+  ✘  1 [chromium] › shop.spec.js:{1}:1 › {0} (61ms)
+  1) [chromium] › shop.spec.js:{1}:1 › {0} ──────────────────
+
+    Error: expect(received).toBe(expected) // Object.is equality
+
+    > {1} |   expect({2}).toBe(200)
+        |                    ^
+        at /w/shop.spec.js:{1}:26
+  1 failed
+    [chromium] › shop.spec.js:{1}:1 › {0} ───────────────────
+  1 passed (1.9s))"},
     {"pytest", "assert 2 == 1", R"(=========== FAILURES ===========
 ______________________________ {0} ______________________________
 
@@ -178,6 +190,43 @@ TEST(FailedTests, DifferInTheGroupsAndTheEntriesThatOnlySomeRunnersPrint) {
     EXPECT_NE(known.origin(), output_of(fmt::format(fmt::runtime(text), "logins")).origin())
         << text;
   }
+}
+
+TEST(FailedTests, TheLinesOfARecipeDifferWhateverTheyPrint) {
+  for (const char* const text :
+       {"make: *** [Makefile:{}: check] Error 22", "error: Recipe `check` failed on line {} with 1",
+        "--- FAIL: TestA\nmake[1]: *** [Makefile:{}: a] Error 1\nmake: *** [Makefile:9: b] Error "
+        "2"}) {
+    const auto identity = [&](int line) {
+      return identity_in(output_of(fmt::format(fmt::runtime(text), line)));
+    };
+    EXPECT_NE(identity(2), identity(3)) << text;
+  }
+}
+
+TEST(FailedTests, ThoseOfAnUnknownRunnerDifferInAnyLineButNotInTheirNumbers) {
+  const auto run = [](const char* test, int count) {
+    return output_of(fmt::format("{} has gone wrong\nError: not equal\n{} examples", test, count));
+  };
+  const auto key = [](const CommandOutput& output) {
+    return key_of({.kind = "check-failed", .message = output.message(), .origin = output.origin()});
+  };
+  EXPECT_EQ(identity_in(run("orders", 2)), identity_in(run("orders", 3)));
+  EXPECT_NE(identity_in(run("orders", 2)), identity_in(run("logins", 2)));
+  EXPECT_TRUE(key(run("orders", 2)).is_like(key(run("logins", 2)))) << "as a control needs it";
+}
+
+TEST(FailedTests, TheStruckServiceCountsUnlessTheCheckHasUsedItsOwnWords) {
+  const auto differ = [](const char* message) {
+    const auto key = [&](const char* service) {
+      return key_of({.message = message, .command = "sh verify.sh", .struck_service = service});
+    };
+    return key("orders") != key("payments");
+  };
+  EXPECT_TRUE(differ(""));
+  EXPECT_TRUE(differ("curl: (22) The requested URL returned error: 404"));
+  EXPECT_TRUE(differ("make: *** [Makefile:2: check] Error 1"));
+  EXPECT_FALSE(differ("an order is lost"));
 }
 
 TEST(FailedTests, TheLastReportedOneStandsForAllFurtherOnes) {

@@ -1,13 +1,19 @@
 #include "bruit/workbench/nodes/applications/command_output.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstddef>
+#include <set>
 #include <utility>
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/typed_text.h"
+#include "bruit/core/fnv.h"
+#include "bruit/workbench/record/message_shape.h"
 
 namespace bruit::workbench {
 namespace {
@@ -19,6 +25,14 @@ int rank_as_failure(std::string_view line) {
   const auto is_part = [&](const char* part) { return line.find(part) < line.size(); };
   if (line.starts_with("E   ") || line.starts_with("panic:")) return 2;
   return std::ranges::any_of(parts, is_part) ? 1 : 0;
+}
+
+constexpr std::size_t context_lines_max = 200;
+
+// As make and just do. A recipe may echo nothing, and then only that number tells its lines apart.
+bool names_line_of_recipe(std::string_view line) {
+  return line.contains(": *** [") ||
+         (line.starts_with("error: ") && line.contains("` failed on line "));
 }
 
 // A ruler, or the marks below a line of code or of a difference.
@@ -50,6 +64,8 @@ void CommandOutput::add_line(std::string_view written) {
   const int rank = std::max(rank_as_failure(text), is_exception ? 1 : 0);
   const bool names_test = tests_.add_line(line, /*is_error=*/rank == 1);
   source_.add_line(line);
+  if (context_lines_.size() == context_lines_max) context_lines_.pop_front();
+  context_lines_.push_back(excerpt(text));
   add(line, names_test ? 2 : rank, /*replaces_equal=*/false);
 }
 
@@ -106,15 +122,34 @@ std::string CommandOutput::message() const {
   return std::string(line);
 }
 
+// The order and the number of lines differ between the failures of one bug, so neither counts.
+std::string CommandOutput::context(bool is_unplaced) const {
+  std::set<std::string> signs;
+  for (const std::string& line : context_lines_) {
+    if (names_line_of_recipe(line)) {
+      signs.insert(line);
+    } else if (is_unplaced) {
+      signs.insert(shape_of_message(line));
+    }
+  }
+  // The message already stands for an output of one line.
+  if (signs.empty() || (signs.size() == 1 && !names_line_of_recipe(*signs.begin()))) return {};
+  const std::string text = fmt::to_string(fmt::join(signs, "\n"));
+  return fmt::format("{:016x}", core::fnv1a(std::string_view(text)));
+}
+
 FailureOrigin CommandOutput::origin() const {
   const std::vector tests = tests_.failures();
-  if (!tests.empty() && !tests.front().origin.test.empty()) return tests.front().origin;
-  return {.source = is_of_service_ ? fatal_source_ : source_.text()};
+  FailureOrigin origin{.source = is_of_service_ ? fatal_source_ : source_.text()};
+  if (!tests.empty() && !tests.front().origin.test.empty()) origin = tests.front().origin;
+  origin.context = context(/*is_unplaced=*/origin.test.empty() && origin.source.empty());
+  return origin;
 }
 
 std::vector<CommandFailure> CommandOutput::further_failures() const {
   std::vector tests = tests_.failures();
   if (!tests.empty()) tests.erase(tests.begin());
+  for (CommandFailure& each : tests) each.origin.context = context(/*is_unplaced=*/false);
   return tests;
 }
 

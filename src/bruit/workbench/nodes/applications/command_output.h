@@ -31,7 +31,8 @@ class CommandOutput {
   // The first failed test with its reason, or else the first line that names a failure, or else the
   // last line. It is fit to be shown.
   std::string message() const;
-  // Of message(), and of last_words() if that is not empty.
+  // Of message(), and of last_words() if that is not empty. The context of a step has the lines of
+  // a Makefile that have failed. If neither a test nor any code is known, it has all last lines.
   FailureOrigin origin() const;
   // The failed tests after the first.
   std::vector<CommandFailure> further_failures() const;
@@ -43,8 +44,10 @@ class CommandOutput {
 
  private:
   void add(std::string_view line, int rank, bool replaces_equal);
+  std::string context(bool is_unplaced) const;
 
   std::deque<std::string> last_lines_;
+  std::deque<std::string> context_lines_;  // more of the last lines of a step
   std::uint64_t line_count_ = 0;
   std::vector<std::string> failure_lines_;  // the line that names a failure, and those after it
   int failure_rank_ = 0;                    // Only a line of a higher rank replaces them.

@@ -54,6 +54,20 @@ std::optional<std::string_view> name_in_line_of_build(std::string_view text) {
   return is_failure && text.contains(" > ") ? std::optional(text) : std::nullopt;
 }
 
+// "[chromium] > shop.spec.js:3:1 > keeps the order", whose arrows are U+203A, loses the position
+// and the ruler that follows.
+std::optional<std::string> name_of_playwright_test(std::string_view text) {
+  constexpr std::string_view arrow = " \u203a ";
+  text = trim(text.substr(0, text.find(" \u2500")));
+  for (std::size_t end = 0; (end = text.find(arrow, end + 1)) != std::string_view::npos;) {
+    const std::size_t position = text.find_last_not_of(":0123456789", end - 1) + 1;
+    if (position < end && text[position] == ':') {
+      return std::string(text.substr(0, position)).append(text.substr(end));
+    }
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 bool FailedTests::add_line(std::string_view line, bool is_error) {
@@ -217,6 +231,10 @@ bool FailedTests::begin_numbered_test(std::string_view text) {
   const auto name = has_number ? rest_after(rest, {") "}) : std::nullopt;
   if (name == "Failure:" || name == "Error:" || text == "Failure:") {
     begin({}, {}, Awaited::name);
+    return true;
+  }
+  if (const auto of_playwright = name ? name_of_playwright_test(*name) : std::nullopt) {
+    begin(*of_playwright, *of_playwright, Awaited::next_line);
     return true;
   }
   if (!name || !is_in_numbered_list_) return false;

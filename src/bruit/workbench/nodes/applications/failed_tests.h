@@ -1,8 +1,9 @@
 // FailedTests: the failed tests that a test runner reports, each with its reason and its source.
 //
 // It knows the layouts of unittest, pytest, `go test` with testify, TAP, node:test, Jest, Vitest,
-// Mocha, JUnit 4, Surefire, Gradle, RSpec, Minitest and Rust. Only the wording of a verdict and the
-// identity of a failure depend on it. The exit status alone decides whether a command has failed.
+// Playwright, Mocha, JUnit 4, Surefire, Gradle, RSpec, Minitest and Rust. Only the wording of a
+// verdict and the identity of a failure depend on it. The exit status alone decides whether a
+// command has failed.
 #pragma once
 
 #include <cstddef>
