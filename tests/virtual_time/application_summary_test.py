@@ -166,9 +166,9 @@ class Checks(SummaryCase):
         environment = {**os.environ, "GOCACHE": str(self.directory / "cache"), "GOPROXY": "off",
                        "GOFLAGS": "-vet=off", "CGO_ENABLED": "0"}
         subprocess.run(["go", "test", "-c", "-o", os.devnull], cwd=self.directory, env=environment, check=True)
-        self.write({"store": f"{SMALL} store"}, check="go test ./...")
+        self.write({"store": f"{SMALL} store"}, check="GOFLAGS=-vet=off go test ./...")  # without bruit's -count=1
         hunt = self.hunt("--tests", 2, "--jobs", 1, status=2, env=environment)
-        self.assertRegex(hunt.said, r"passes while all services are down.*\(cached\).*-count=1")
+        self.assertRegex(hunt.said, r"passes while all services are down.*\(cached\).*cached the result")
 
     def test_a_slow_recovery_names_the_key_that_allows_it(self):
         services = {"store": f"mkdir $BRUIT_DIR/started || sleep 300; {SMALL} store"}

@@ -1,4 +1,5 @@
 """With its defaults, bruit does not exit with 0 after a failure, or after a test of nothing."""
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -14,6 +15,8 @@ import socket, struct, sys
 server = socket.create_server(("", 80))
 for failure in sys.argv[1:] + [""] * 9:
     with server.accept()[0] as peer:
+        if failure == "early":
+            continue
         peer.recv(999)
         if failure == "reset":
             peer.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
@@ -25,6 +28,28 @@ import socket
 peer = socket.create_connection(("api", 80))
 peer.sendall(b"GET / HTTP/1.1\\r\\n\\r\\n")
 assert b"200" in peer.recv(999), "no order"
+"""
+# Its first reply is an error, and it serves one connection at a time for as long as that is open.
+KEEPING = """
+from http.server import BaseHTTPRequestHandler, HTTPServer
+statuses = [500]
+class Handler(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    def do_POST(self):
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_response(statuses.pop() if statuses else 503 if self.path == "/broken" else 200)
+        self.send_header("Content-Length", len(body))
+        self.end_headers()
+        self.wfile.write(body)
+HTTPServer(("", 80), Handler).serve_forever()
+"""
+ASK_THRICE = """
+from http.client import HTTPConnection
+api = HTTPConnection("api", timeout=0.5)
+for path, body, status in ("/", b"a" * 2_000_000, 200), ("/broken", b"b", 503), ("/", b"c", 200):
+    api.request("POST", path, body)
+    reply = api.getresponse()
+    assert (reply.status, reply.read()) == (status, body)
 """
 
 
@@ -62,18 +87,57 @@ class SecondAttempts(ApplicationCase):
     def test_a_pool_that_reconnects_only_after_a_failed_query_passes(self):
         (self.directory / "pool.py").write_text(POOL)
         (self.directory / "ask.py").write_text(ASK)
-        for failure, status in ("500", 0), ("503", 0), ("reset", 0), ("close", 0), ("404", 2):
+        for failure, status in ("500", 0), ("503", 0), ("reset", 0), ("close", 0), ("early", 0), ("404", 2):
             with self.subTest(failure):
                 self.write({"api": f"exec {PYTHON} pool.py {failure}"}, load="true", check=f"{PYTHON} ask.py")
                 self.assertEqual(len(self.run_application(status=status).results["application"]["checks"]), 2)
 
-    def test_an_error_of_a_server_excuses_only_the_attempt_that_has_met_it(self):
+    def test_the_control_resends_until_a_reply_is_no_error(self):
         (self.directory / "pool.py").write_text(POOL)
         (self.directory / "ask.py").write_text(ASK)
         for failures, status in ("500 500", 0), ("500 404", 2):
             with self.subTest(failures):
                 self.write({"api": f"exec {PYTHON} pool.py {failures}"}, load="true", check=f"{PYTHON} ask.py")
                 self.run_application(status=status)
+
+    def test_lost_data_that_shows_as_an_error_is_not_excused(self):
+        (self.directory / "pool.py").write_text(POOL)
+        (self.directory / "ask.py").write_text(ASK)
+        for failure in "500", "reset", "close":
+            for count, status in (10, 0), (11, 2):
+                with self.subTest(failure=failure, count=count):
+                    self.write({"api": f"exec {PYTHON} pool.py {f'{failure} ' * count}"}, load="touch $BRUIT_DIR/order",
+                               check=f"if rm $BRUIT_DIR/order; then {PYTHON} ask.py; fi")
+                    self.run_application(status=status)
+
+    def test_a_client_keeps_its_connection_its_time_and_the_errors_that_it_expects(self):
+        (self.directory / "api.py").write_text(KEEPING)
+        (self.directory / "ask.py").write_text(ASK_THRICE + "raise SystemExit(len(__import__('sys').argv) - 1)")
+        self.write({"api": f"exec {PYTHON} api.py"}, load="true", check=f"{PYTHON} ask.py")
+        self.assertEqual(len(self.run_application().results["application"]["checks"]), 2)
+        # The control now fails at its very end, and so keeps its logs.
+        self.write({"api": f"exec {PYTHON} api.py"}, load="touch $BRUIT_DIR/first",
+                   check=f"{PYTHON} ask.py $(rm $BRUIT_DIR/first && echo fail)")
+        self.run_application(status=2)
+        log = (self.directory / "store/latest/control/node-logs/api.server.log").read_text()
+        self.assertEqual(re.findall(r'HTTP/1.1" (\d+)', log), ["500", "200", "503", "200"])
+
+    def test_a_reset_does_not_overtake_the_reply_of_a_server_that_ignores_the_end_of_a_request(self):
+        (self.directory / "pool.py").write_text(POOL)
+        ask = 'exec 3<> /dev/tcp/api/80; printf "GET / HTTP/1.0\\r\\n" >&3; printf "\\r\\n" >&3; read -r line <&3'
+        self.write({"api": f"exec {PYTHON} pool.py {'200 ' * 100}"}, load=f"for _ in $(seq 100); do bash -c '{ask}'; done")
+        self.run_application()
+
+
+class Pipes(ApplicationCase):
+    def test_a_check_whose_pipe_hides_its_status_is_refused(self):
+        self.write(check="false 2>&1 | tee check.log")
+        for command in "test", "hunt":
+            self.assertRegex(" ".join(self.bruit(command, status=254).said.split()), "pipe that ends in `tee`.*keeps")
+
+    def test_a_pipe_whose_last_command_decides_runs(self):
+        self.write(load="seq 3 | tail -n 1", check="yes | grep -q y")
+        self.run_application()
 
 
 class WrongData(Case):
@@ -177,13 +241,32 @@ class Identities(CommandCase):
         self.write_bug("exec 3> right 4> total; echo new >&4; echo new >&3")
         self.assertRegex(self.search("--ignore", known, status=1).results["why"], "new failure is: FAIL: test_total")
 
+    def test_a_known_line_of_a_makefile_hides_no_other_one(self):
+        def write(load):
+            self.write_command(load, setup="echo old | tee left right", check="make check")
+
+        (self.directory / "Makefile").write_text("check:\n\t@test -s $$BRUIT_DIR/left\n\t@test -s $$BRUIT_DIR/right\n")
+        write("echo new > right")
+        known = self.directory / "known.txt"
+        known.write_text(Path(self.search(status=1).results["finding"]).read_text())
+        self.search("--ignore", known, status=0)
+        write("echo new > left")
+        self.search("--ignore", known, status=1)
+
+    def test_a_finding_of_version_4_still_hides_only_its_own_failure(self):
+        known = self.known_finding()
+        known.write_text(known.read_text().replace("# finding: 5", "# finding: 4"))
+        for load, status in (("echo new > right", 0), ("echo new > left", 1), ("echo new > new; mv new right", 0)):
+            self.write_bug(load)
+            self.search("--ignore", known, status=status)
+
     def test_an_older_finding_is_replayed_for_its_identity_and_refused_once_it_passes(self):
         known = self.known_finding()
         lines = known.read_text().splitlines(keepends=True)
         for version, identity in (2, ""), (3, "# identity: 0123456789abcdef\n"):
             with self.subTest(version):
                 known.write_text("".join(identity if line.startswith("# identity:") else line for line in lines)
-                                 .replace("# finding: 4", f"# finding: {version}"))
+                                 .replace("# finding: 5", f"# finding: {version}"))
                 self.write_bug("echo new > right")
                 self.assertIn("Ignored: check-failed", self.search("--ignore", known, status=0).said)
                 self.assertIn("Still fails", self.bruit("replay", known, "--ignore", known, status=1).said)

@@ -202,7 +202,7 @@ class Disks(PrivateCase):
         run = self.run_application(*self.faults("0s power-cut s tear 1 undo all", "1s restart s"))
         self.assertEqual(self.said_by("s"), ["ready"] * 2)
         self.assertNotIn("pyc", "".join(self.output("s")))
-        self.assertIn("s wrote 25 files of caches, such as ./__pycache__/", notes_of(run))
+        self.assertIn("s wrote 25 cache files, such as ./__pycache__/", notes_of(run))
 
     def test_too_many_changes_make_the_test_inconclusive(self):
         self.write({"s": f"fallocate -l 1100M large{STAY}"})
@@ -213,7 +213,7 @@ class Disks(PrivateCase):
 class Sharing(PrivateCase):
     def test_a_file_of_a_service_that_the_check_needs_is_named_until_it_is_shared(self):
         services = {"s": f"mkdir -p out; echo 1 > out/log{STAY}"}
-        for check in "cat out/log", "cat out/*":
+        for check in "test -e out/log", "cat out/*":
             self.write(services, check=check)
             self.assertIn('a step cannot see what s wrote to out/log. If they must share that, give both '
                           'volumes = ["files:out"]',
@@ -223,7 +223,7 @@ class Sharing(PrivateCase):
         self.assertEqual((self.directory / "out/log").read_text(), "1\n")
 
     def test_a_check_that_passes_because_it_sees_no_log_gets_a_note(self):
-        self.write({"s": f"echo ERROR > log{STAY}"}, check="! grep ERROR log")
+        self.write({"s": f"echo ERROR > log{STAY}"}, check="! test -s log")
         self.assertRegex(notes_of(self.run_application()),
                          "a step cannot see what s wrote to log. .*move it into a directory of its own.*`volumes`")
 
@@ -235,6 +235,71 @@ class Sharing(PrivateCase):
         self.assertEqual(notes_of(self.run_application()), "")
 
 
+class Mounts(PrivateCase):
+    """node_modules is a mount, as in many development containers."""
+
+    def run_beside_a_mount(self, *flags, status=0):
+        self.run_program("--version")
+        prefix = ["unshare", "-m" if os.geteuid() == 0 else "-rm", "sh", "-c",
+                  'mount -t tmpfs none node_modules && echo module > node_modules/a && chmod -R a+rwX node_modules && '
+                  'mount --bind settings mounted && exec "$@"', "sh"]
+        if self.user is not None:
+            prefix += ["setpriv", f"--reuid={self.user}", f"--regid={self.user}", "--clear-groups"]
+        user, self.user = self.user, None
+        try:
+            return self.bruit("test", "--seed", 1, *flags, prefix=prefix, status=status)
+        finally:
+            self.user = user
+
+    def setUp(self):
+        super().setUp()
+        for name in "build/deep/app.js", "dist/old.js", "settings", "mounted":
+            self.put(name, f"{name}\n")
+        (self.directory / "node_modules").mkdir()
+
+    def test_the_directories_beside_it_can_be_removed_and_moved(self):
+        change = ("rm -rf build; mkdir build; touch build/new node_modules/new; mv dist moved; "
+                  "echo build/* moved/* node_modules/* dist*; cat mounted")
+        listing = ["build/new moved/old.js node_modules/a node_modules/new dist*", "settings"]
+        self.write(load=change)
+        before = self.real_files()
+        self.run_beside_a_mount("--check-repeat")
+        self.assertEqual((self.said_by("test"), self.real_files()), (listing, before))
+        self.write({"s": {"prepare": "rm -rf build; mkdir build; touch build/new", "command": f"echo build/*{STAY}"}})
+        self.run_beside_a_mount()
+        self.assertEqual(self.said_by("s"), ["build/new"])
+
+    def test_a_service_misses_no_such_removal(self):
+        self.write({"s": f"sleep 3; cat build/deep/app.js{STAY}"}, load="rm -rf build; sleep 5")
+        self.assertIn("unshared-file", findings_of(self.run_beside_a_mount(status=2), "doubt"))
+
+
+class OrdinaryMounts(Mounts):
+    user = NOBODY
+
+
+class SupplementaryGroup(PrivateCase):
+    user = NOBODY
+
+    def test_its_project_is_writable(self):
+        group = 1
+        for name in "data/deep/edited", "data/moved", "data/removed", "top":
+            self.put(name, "old\n")
+        self.write(load="echo new >> data/deep/edited; echo new > top; mv data/moved data/deep/new; rm data/removed; "
+                        "mkdir data/deep/made; echo data/* data/deep/*; cat data/deep/edited top")
+        self.run_program("--version")
+        for path in self.directory, *self.directory.rglob("*"):
+            os.chown(path, 0, group)
+            path.chmod(0o2775 if path.is_dir() else 0o664)
+        before = self.real_files()
+        self.user = None
+        run = self.bruit("test", "--seed", 1, "--check-repeat", user=NOBODY, group=NOBODY, extra_groups=[group])
+        self.assertEqual(self.said_by("test"),
+                         ["data/deep data/deep/edited data/deep/made data/deep/new", "old", "new", "new"])
+        self.assertEqual((self.real_files(), notes_of(run)), (before, ""))
+        self.assertFalse((self.directory / "store/latest/node-folders/test.written/project").exists())
+
+
 class OrdinaryIsolation(Isolation):
     user = NOBODY
 
@@ -244,19 +309,19 @@ class OrdinaryDisks(Disks):
 
     def test_what_an_overlay_refuses_to_an_ordinary_user_is_named(self):
         self.put("old/file")
-        self.put("foreign/file")
+        self.put("old/foreign/file")
         self.write({"s": self.script("""
 import os
-for call, *paths in (os.link, "old/file", "link"), (os.rename, "old", "new"), (os.mkdir, "foreign/new"):
+for call, *paths in (os.link, "old/file", "link"), (os.rename, "old", "new"), (os.mkdir, "old/foreign/new"):
     try: call(*paths)
     except OSError as error: print(error.errno, flush=True)""") + STAY})
         self.run_program("--version")
-        os.chown(self.directory / "foreign", NOBODY, 1)
+        os.chown(self.directory / "old/foreign", NOBODY, 1)
         self.keeps_owners = True
         notes = notes_of(self.run_application())
         self.assertEqual(self.said_by("s"), ["18", "18", "75"])
         for pattern in (r"link\w*\(\) on ./old/file .*EXDEV", r"rename\w*\(\) on ./old .*EXDEV",
-                        r"mkdir\w*\(\) on ./foreign/new .*EOVERFLOW"):
+                        r"mkdir\w*\(\) on ./old/foreign/new .*EOVERFLOW"):
             self.assertRegex(notes, pattern + ".*add the directory to `shared`")
 
 

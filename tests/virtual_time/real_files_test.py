@@ -14,7 +14,7 @@ from pathlib import Path
 from application_case import findings_of, toml
 from file_calls import ADMINISTRATIVE, CHANGES, FAILING, PRELUDE, WITHOUT_EFFECT_ON_FILES
 from harness import NODES, python
-from project_case import NOBODY, ProjectCase
+from project_case import NOBODY, ProjectCase, notes_of
 
 GET_FLAGS = 0x80086601
 ROWS = {**CHANGES, **FAILING}
@@ -23,8 +23,10 @@ ROUTES = {
     "direct": "file=$real/file directory=$real/directory",
     "linked directory": "ln -s $real $own; file=$own/file directory=$own/directory",
     "symbolic link": "file=$own directory=$own.d; ln -s $real/file $file; ln -s $real/directory $directory",
+    "cache": "file=$real/file directory=$real/directory",
     "hard link": "file=$own directory=$real/directory; ln $real/file $file || file=$real/twin",
 }
+TAG = "Signature: 8a477f597d28d172789f06886806bc55"
 IDLE = {"s": "sleep 1d"}
 # Each kind of command, with the keys of a file that runs it. A server has no such file.
 SUBJECTS = {
@@ -101,6 +103,8 @@ class Calls(RealCase):
         """Returns the shell command, and the states of its new victims."""
         self.victims += 1
         real = self.put(f"real/{self.victims}/file", "precious").parent
+        if route == "cache":
+            (real / "CACHEDIR.TAG").write_text(TAG)
         (real / "directory").mkdir()
         with contextlib.suppress(OSError):
             os.setxattr(real / "file", "user.note", b"old")
@@ -251,58 +255,123 @@ class Defaults(RealCase):
 
 
 class Caches(RealCase):
-    TAG = "Signature: 8a477f597d28d172789f06886806bc55"
-
-    def test_only_the_steps_of_an_application_with_services_warm_the_real_ones(self):
+    def test_no_command_changes_a_real_cache(self):
         self.put("module.py")
-        command = self.script("import module") + (f"; mkdir -p ~/.cache/tool/00; cd ~/.cache/tool; "
-                                                  f"echo '{self.TAG}' > CACHEDIR.TAG; echo a > 00/entry")
-        for subject, is_warm in ("service", False), ("command", False), ("check", True):
-            self.run_test(*self.flags_for(subject, command))
-            self.assertEqual([bool(list(self.directory.glob("__pycache__/module.*.pyc"))),
-                              (self.home / ".cache/tool/00/entry").exists()], [is_warm] * 2, subject)
+        for name in ".venv/library.py", "target/old", "__pycache__/old.pyc":
+            self.put(name, "mine")
+            self.put(f"{name.split('/')[0]}/CACHEDIR.TAG", TAG)
+        self.put("change.sh", f"""PYTHONDONTWRITEBYTECODE= {self.script("import module")}
+            rm -rf .venv __pycache__/old.pyc; mkdir -p .venv ~/.cache/tool ~/.cache/fontconfig; touch target/old
+            echo '{TAG}' | tee .venv/CACHEDIR.TAG ~/.cache/tool/CACHEDIR.TAG target/new ~/.cache/fontconfig/new""")
+        for subject in SUBJECTS:
+            with self.subTest(subject):
+                flags = self.flags_for(subject, "sh -e change.sh")
+                self.run_program("--version")  # It gives the files to the user.
+                before = self.real_files(), state_of(self.directory / "target/old")
+                self.run_test(*flags)
+                self.assertEqual((self.real_files(), state_of(self.directory / "target/old")), before)
 
-    def test_a_runners_list_of_failed_tests_stays_private(self):
-        tagging = f"for each in .pytest_cache tool; do mkdir $each; echo '{self.TAG}' > $each/CACHEDIR.TAG; done"
-        self.write_file(services=IDLE, load="true", check=tagging + "; touch .phpunit.result.cache")
-        self.run_test()
-        names = "tool", ".pytest_cache", ".phpunit.result.cache"
-        self.assertEqual([(self.directory / name).exists() for name in names], [True, False, False])
+    def test_a_cache_that_one_run_fills_does_not_change_the_next(self):
+        self.put("cache/fontconfig/CACHEDIR.TAG", TAG)
+        self.write_file(services=IDLE, load="[ -e cache/fontconfig/new ] || { sleep 1; touch cache/fontconfig/new; }")
+        self.assertIn("a second run was the same", self.run_test("--check-repeat").said)
 
-    def test_a_step_cannot_make_real_data_a_cache(self):
-        self.put("data/orders", "mine")
-        for command in (f"echo '{self.TAG}' > data/CACHEDIR.TAG; echo > data/orders",
-                        "ln -s data __pycache__; echo > __pycache__/orders"):
-            self.write_file(services=IDLE, check=command, load="true")
-            self.run_test()
-            self.assertEqual({path.name: path.read_text() for path in self.directory.glob("data/*")},
-                             {"orders": "mine"}, command)
+    def test_steps_that_fill_a_cache_are_told_to_build_outside(self):
+        self.put("target/CACHEDIR.TAG", TAG)
+        self.write_file(services=IDLE, load="cd target; touch $(seq 30)")
+        self.assertRegex(notes_of(self.run_test()), "The steps wrote 30 cache files.*build once outside bruit")
+        self.assertIn("The steps wrote 30 cache files", self.hunt("--tests", 1, status=(0, 2)).said)
+        for number in range(30):
+            self.put(f"target/{number + 1}")
+        self.assertEqual(notes_of(self.run_test()), "")
+
+    def test_the_steps_get_a_count_for_go_beside_the_flags_of_the_user(self):
+        def flags(**variables):
+            self.run_test(variables=variables)
+            return self.said_by("test")
+
+        self.write_file(services=IDLE, load="echo $GOFLAGS")
+        self.assertEqual(flags(), ["-count=1"])
+        (self.home / ".config/go").mkdir(parents=True)
+        (self.home / ".config/go/env").write_text("GOPROXY=off\nGOFLAGS=-mod=vendor\n")
+        self.assertEqual(flags(), ["-count=1 -mod=vendor"])
+        self.assertEqual(flags(GOFLAGS="-race"), ["-count=1 -race"])
 
 
 class Handover(RealCase):
-    def test_a_service_that_uses_what_a_step_has_changed_ends_the_test(self):
-        self.put("conf/old", "mine")
-        for step, use in (("echo 1 > conf/new", "cat conf/new"), ("echo 1 > conf/old", "cat conf/old"),
-                          ("rm conf/old", "test -e conf/old"), ("echo 1 > conf/new", "ls conf"),
-                          ("mkdir conf/sub; touch conf/sub/new", "cat conf/sub/*")):
-            with self.subTest(step=step, use=use):
-                self.write_file(setup=step, load="sleep 5", services={"s": f"sleep 3; {use}; sleep 1d"})
-                self.assertRegex(findings_of(self.run_test(status=2), "doubt")["unshared-file"],
-                                 r'(?s)The service s used conf/\S+ after a step had changed it.*'
-                                 r'volumes = \["files:conf')
+    def setUp(self):
+        super().setUp()
+        self.put("conf/old", "mine\n")
+        self.put("target/CACHEDIR.TAG", TAG)
+        self.put("target/api", "true\n").chmod(0o755)
+
+    def run_with(self, earlier, later, is_service_first, status=0):
+        """The two commands run 3 s apart, one in the load and one in the service."""
+        commands = earlier, f"sleep 3; {later}"
+        service, load = commands if is_service_first else reversed(commands)
+        self.write_file(load=f"set +e; {load}; sleep 5", services={"s": f"sleep 1; {service}; sleep 1d"})
+        return findings_of(self.run_test(status=status), "doubt")
+
+    def test_reading_what_the_other_side_has_changed_ends_the_test(self):
+        for change, use in (("echo 1 > conf/new", "cat conf/new"), ("echo 1 >> conf/old", "cat conf/old"),
+                            ("rm conf/old", "cat conf/old"), ("echo : > target/api", "target/api"),
+                            ("echo 1 > conf/new", "cat <> conf/new"), ("echo 1 > conf/new", "rm -f conf/new; cat conf/new"),
+                            ("echo 1 >> conf/old", "echo 2 >> conf/old; cat conf/old"),
+                            ("echo 1 >> conf/old", "mv conf/old conf/moved; cat conf/moved")):
+            for is_service_first, event in ((True, r"A step used (conf|target)/\S+ after the service s had changed"),
+                                            (False, r"The service s used (conf|target)/\S+ after a step had changed")):
+                with self.subTest(change=change, use=use, is_service_first=is_service_first):
+                    self.assertRegex(self.run_with(change, use, is_service_first, status=2)["unshared-file"],
+                                     f'(?s){event}.*volumes = \\["files:(conf|target)')
+
+    def test_so_does_a_read_of_a_file_that_was_opened_before_the_change(self):
+        for is_service_first in True, False:
+            self.assertIn("conf/old", self.run_with("exec 3< conf/old; sleep 4; read line <&3", "echo 1 >> conf/old",
+                                                    is_service_first, status=2)["unshared-file"])
+
+    def test_a_listing_counts_only_for_a_service(self):
+        for change, use in ("echo 1 > conf/new", "ls conf"), ("mkdir conf/sub; touch conf/sub/new", "cat conf/sub/*"):
+            with self.subTest(use):
+                self.assertIn("unshared-file", self.run_with(change, use, is_service_first=False, status=2))
+                self.run_with(change, use, is_service_first=True)
+
+    def test_what_both_sides_write_and_neither_takes_from_the_other_ends_nothing(self):
+        rotating = self.script("import logging.handlers\nlogging.root.addHandler(logging.handlers.RotatingFileHandler("
+                               "'conf/old', maxBytes=9, backupCount=1))\nfor _ in 1, 2: logging.warning('a line')")
+        for both in (rotating, "echo 1 >> conf/new; test -e conf/new; ls conf", "echo : > target/api; target/api",
+                     "echo 1 > new; mv new conf/old; cat conf/old", "flock conf/lock true",
+                     """perl -e 'open my $log, "+>>", "conf/old"; syswrite $log, "a line"'""",
+                     "mkdir -p node_modules/.cache; cat node_modules/.cache/a; echo 1 >> node_modules/.cache/a",
+                     "echo 127.0.0.1 own >> /etc/hosts; cat /etc/hosts"):
+            for is_service_first in True, False:
+                with self.subTest(both=both, is_service_first=is_service_first):
+                    self.run_with(both, both, is_service_first)
+
+    def test_a_check_does_not_query_an_old_database(self):
+        with contextlib.closing(sqlite3.connect(self.directory / "conf/shop.db")) as database:
+            database.execute("create table charges (item)")
+        sql = self.script("import sqlite3, sys\nsqlite3.connect('conf/shop.db', isolation_level=None).execute(sys.argv[1])")
+        self.assertIn("conf/shop.db", self.run_with(f"{sql} 'insert into charges values (1)'",
+                                                    f"{sql} 'select * from charges'", True, status=2)["unshared-file"])
+
+    def test_a_service_keeps_the_program_that_it_has_built_or_prepared(self):
+        build = "echo : > target/api"
+        for service in ({"command": f"[ -e $BRUIT_DIR/built ] || {build}; touch $BRUIT_DIR/built; target/api; sleep 1d"},
+                        {"prepare": build, "command": "target/api; sleep 1d"}):
+            self.write_file(load=f"{build}; target/api", services={"s": service})
+            self.run_test(*self.faults("1s kill s", "2s restart s"))
 
     def test_a_change_that_only_a_restart_meets_makes_a_search_inconclusive(self):
-        self.put("conf/old", "mine")
         self.write_file(load="echo 1 > conf/old; sleep 2", services={"s": "cat conf/old; sleep 1d"})
         self.assertIn("used conf/old after a step had changed it",
                       " ".join(self.hunt("--kinds", "kill", status=2).said.split()))
 
     def test_a_volume_hands_the_files_over(self):
-        volumes = ["files:./conf"]
-        self.write_file(steps={"volumes": volumes}, setup="echo 1 > conf/new", load="sleep 5", check="cat conf/seen",
-                        services={"s": {"command": "sleep 3; cp conf/new conf/seen; sleep 1d", "volumes": volumes}})
+        volumes = ["files:./in"]
+        self.write_file(steps={"volumes": volumes}, setup="echo 1 > in/new", load="sleep 5", check="cat in/seen",
+                        services={"s": {"command": "sleep 3; cp in/new in/seen; sleep 1d", "volumes": volumes}})
         self.run_test()
-        self.assertEqual((self.said_by("test"), (self.directory / "conf").exists()), (["1"], False))
+        self.assertEqual((self.said_by("test"), (self.directory / "in").exists()), (["1"], False))
 
     def test_files_that_only_the_steps_use_end_nothing(self):
         self.put("module.py")

@@ -2,9 +2,13 @@
 import base64
 import gzip
 import re
+import resource
 import shutil
 import stat
+import subprocess
+from pathlib import Path
 
+from application_case import PYTHON
 from project_case import ProjectCase
 
 # One has only letters, as the command of a protocol has.
@@ -47,6 +51,72 @@ class Directory(ProjectCase):
             for _ in range(2):
                 self.run_application()
             self.assertEqual(stat.S_IMODE(store.stat().st_mode), 0o700)
+
+    def test_a_store_that_git_keeps_ignores_its_runs(self):
+        self.write()
+        self.put("store/.gitkeep")
+        self.run_application()
+        subprocess.run(["git", "init", "-q"], cwd=self.directory, check=True)
+        status = subprocess.run(["git", "status", "--porcelain"], cwd=self.directory, capture_output=True, text=True)
+        self.assertEqual(status.stdout, "?? bruit.toml\n")
+
+
+class OwnOutput(ProjectCase):
+    """The programs themselves print or write the secret."""
+    TOKEN = "madeuptoken"
+
+    def assert_no_trace_of_the_token(self, *runs):
+        self.assertEqual([run.said for run in runs if "madeup" in run.said + str(run.results)], [])
+        self.assertEqual([path for path in self.directory.rglob("*") if path.is_file() and path.name != ".env"
+                          and any(b"madeup" in content for content in contents_of(path))], [])
+
+    def write_with_token(self, services, **keys):
+        self.put(".env", f"TOKEN={self.TOKEN}\nSHORT=visible\nKNOWN=in-the-file\n")
+        self.write(services, environment={"TOKEN": {"env-file": ".env"}, "NAME": "in-the-file",
+                                          "URL": {"expand": "db://${SHORT}:${TOKEN}@${KNOWN}"}}, **keys)
+
+    def test_the_value_of_a_reference_is_replaced_in_logs_files_packets_and_assertions(self):
+        check = self.script("""
+import json, os, urllib.request
+token = os.environ["TOKEN"]
+print("a" * (64 * 1024 - 7) + token, os.environ["URL"], sep="\\n", flush=True)
+with open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "a") as file:
+    print(json.dumps({"antithesis_assert": {"assert_type": "always", "message": token, "condition": False, "hit": True,
+                                            "details": {"token": token}}}), file=file)
+for url in f"http://{token}/", f"http://api/{token}":
+    try: urllib.request.urlopen(url)
+    except OSError: pass
+raise ValueError(token)""")
+        self.write_with_token({"api": {"command": "echo $TOKEN | tee log $BRUIT_DIR/log both/log; "
+                                                  f"exec {PYTHON} -m http.server 80", "volumes": ["both:./both"]}},
+                              steps={"volumes": ["both:./both"]}, check=check)
+        runs = [self.run_application("--junit", "junit.xml", "--log-stderr", status=1),
+                self.hunt("--tests", 1, "--shrink-tests", 0, "--junit", "hunt.xml", status=(1, 2))]
+        self.assertIn("ValueError: ${TOKEN}", runs[0].said)
+        self.assertIn("db://visible:${TOKEN}@in-the-file", runs[0].said)
+        self.assert_no_trace_of_the_token(*runs)
+
+    def test_it_is_replaced_in_the_errors_of_a_start_and_in_printed_commands(self):
+        failing = "echo $TOKEN; false"
+        for key in "prepare", "healthcheck":
+            self.write_with_token({"api": {"command": "sleep 1d", key: failing}}, setup_timeout=3)
+            run = self.run_application(status=255)
+            self.assertIn("${TOKEN}", run.said)
+            self.assert_no_trace_of_the_token(run)
+        self.write_with_token({"api": "exec perl -e 'sleep 999' $TOKEN"})
+        ended = self.run_program("test", "--seed", 1, "--inspect", "api", "--at", "0s", "--core", self.top / "cores")
+        self.assertIn("999 ${TOKEN}", ended.stdout)
+
+    def test_a_core_file_is_only_listed(self):
+        _, hard = resource.getrlimit(resource.RLIMIT_CORE)
+        if hard == 0 or Path("/proc/sys/kernel/core_pattern").read_text()[0] in "|/":
+            self.skipTest("this machine writes no core file to the working directory")
+        for directory, listing in (".", "api.written/omitted.txt"), ("$BRUIT_DIR", "omitted.txt"):
+            self.write({"api": f"cd {directory}; sleep 3; kill -SEGV $$"}, setup="true", load="sleep 5")
+            run = self.bruit("test", "--seed", 1, status=255, variables={"UNUSED": self.TOKEN},
+                             preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_CORE, (hard, hard)))
+            self.assertTrue((self.directory / "store/latest/node-folders" / listing).read_text())
+            self.assert_no_trace_of_the_token(run)
 
 
 class Secrets(ProjectCase):

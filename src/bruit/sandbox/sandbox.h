@@ -87,12 +87,10 @@ class Tracer {
   // Call the first before any sandbox is created. All of them must then be hosts.
   void watch_outside_files();
   OutsideFiles outside_files() const;
-  // Call this after watch_outside_files(). missed_change() then returns the first path that another
-  // host has read, examined or listed after `host` had changed it among its private files.
-  void watch_changes_of(std::uint32_t host);
+  // Call this after watch_outside_files(). missed_change() then returns the first file that `host`
+  // has read after another host had changed it among its private files, or the other way round.
+  void compare_files_with(std::uint32_t host);
   std::optional<UnsharedFile> missed_change() const;
-  // Applies the host's changes of caches to the machine's files. Errors are ignored.
-  void save_caches(std::uint32_t host) const;
   // These are empty without private files. The first is sorted by path, and the second by name.
   std::vector<UnsharedFile> unshared_files() const;
   std::vector<WrittenFile> written_files(std::uint32_t host) const;

@@ -23,9 +23,8 @@ Tracer::~Tracer() = default;
 Tracer::ChangedInputs Tracer::changed_inputs() const { return {}; }
 void Tracer::watch_outside_files() {}
 OutsideFiles Tracer::outside_files() const { return {}; }
-void Tracer::watch_changes_of(std::uint32_t) {}
+void Tracer::compare_files_with(std::uint32_t) {}
 std::optional<UnsharedFile> Tracer::missed_change() const { return std::nullopt; }
-void Tracer::save_caches(std::uint32_t) const {}
 std::vector<UnsharedFile> Tracer::unshared_files() const { return {}; }
 std::vector<WrittenFile> Tracer::written_files(std::uint32_t) const { return {}; }
 std::vector<std::string> Tracer::uncompiled_modules(std::uint32_t) const { return {}; }

@@ -52,7 +52,8 @@ struct WirePacket {
   std::uint64_t order = 0;
 };
 
-// What becomes of a segment with data, or of a FIN. The later ones of its sender wait behind it.
+// What becomes of a segment with data, of a FIN, or of the reset with which a program closes its
+// socket. The later ones of its sender wait behind it.
 struct SendPlan {
   std::chrono::nanoseconds delay{};
   bool is_held = false;             // until Segments::release()
@@ -76,6 +77,9 @@ class Segments {
   virtual void close_client(std::uint64_t connection) = 0;
   // The client gets these bytes as if its server had sent them, instead of any that are held.
   virtual void answer(std::uint64_t connection, std::string_view bytes, bool closes) = 0;
+  // The server sees the connection close, and the client notices nothing. What is in flight to the
+  // client is dropped, and what it sends is discarded. From now on it gets only answer().
+  virtual void detach(std::uint64_t connection) = 0;
 
  protected:
   ~Segments() = default;
@@ -110,8 +114,8 @@ struct NetworkOptions {
   std::vector<std::uint32_t> containers{};  // No published port is on the loopback of these hosts.
   // Sees each name that the name server of a host was asked for and does not know.
   std::function<void(const std::string&)> on_unknown_name{};
-  // Sees the data and the FINs between different hosts as they are sent, with the time for which
-  // their connection has had no packet, not even a keep-alive probe.
+  // Sees the segments of a SendPlan between different hosts as they are sent, with the time for
+  // which their connection has had no packet, not even a keep-alive probe.
   std::function<SendPlan(const WirePacket&, std::chrono::nanoseconds idle)> on_send{};
 };
 

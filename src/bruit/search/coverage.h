@@ -37,7 +37,7 @@ class SearchCoverage {
 
   bool had_links_ = false;     // a test had several nodes
   bool used_links_ = false;    // a node sent something to another in a test with faults
-  std::string unshared_file_;  // why the first test in which a service has missed one was ended
+  std::string unshared_file_;  // why the first test in which a host has missed one was ended
 };
 
 }  // namespace bruit::workbench

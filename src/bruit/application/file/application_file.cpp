@@ -22,6 +22,7 @@
 #include "bruit/core/duration.h"
 #include "bruit/sandbox/subnet.h"
 #include "bruit/workbench/faults/fault_kinds.h"
+#include "bruit/workbench/nodes/applications/hidden_status.h"
 
 namespace bruit::application {
 namespace {
@@ -226,6 +227,16 @@ class ApplicationParser {
   ServiceReader services_{values_, application_};
 };
 
+void refuse_hidden_status(std::string_view check) {
+  const std::optional<std::string> filter = workbench::find_filter_that_hides_status(check);
+  if (!filter) return;
+  throw std::invalid_argument(fmt::format(
+      "`check` has a pipe that ends in `{0}`, so it would pass although the command before that "
+      "pipe fails. Remove `| {0}`: bruit keeps the whole output in node-logs/test.server.log "
+      "anyway. If that command may fail, add `|| true` after the pipeline",
+      *filter));
+}
+
 }  // namespace
 
 Application parse_application(std::string_view text) {
@@ -246,9 +257,11 @@ Application read_application(const std::string& path, const workbench::SearchCac
         file.string() + " is not a regular file. Each test reads it again, so save it as one");
   }
   const std::string text = workbench::read_text(file.string(), workbench::application_limit);
+  ReferenceResolver resolver(file.parent_path(), text);
   try {
-    ReferenceResolver resolver(file.parent_path());
     Application application = ApplicationParser(text, &resolver).parse();
+    refuse_hidden_status(application.check.text);
+    application.secrets = resolver.secrets();
     application.file = file.string();
     application.directory = fs::canonical(fs::absolute(file).parent_path()).string();
     application.cache = cache;
@@ -256,7 +269,8 @@ Application read_application(const std::string& path, const workbench::SearchCac
     load_images(application);
     return application;
   } catch (const std::invalid_argument& error) {
-    throw std::invalid_argument(fmt::format("{}: {}", file.string(), error.what()));
+    throw std::invalid_argument(
+        fmt::format("{}: {}", file.string(), resolver.secrets().hide(error.what())));
   }
 }
 

@@ -14,8 +14,13 @@ Interpolation& ReferenceResolver::variables() {
   return variables_ ? *variables_ : variables_.emplace(project_);
 }
 
+void ReferenceResolver::note_value(const std::string& variable, const std::string& value) {
+  if (!file_text_.contains(value)) secrets_.add(variable, value);
+}
+
 std::string ReferenceResolver::expand(const std::string& text) {
   std::string value = variables().expand(text);
+  for (const auto& [name, each] : variables().values_in_last_text()) note_value(name, each);
   const std::string& unset = variables().unset_in_last_text();
   if (unset.empty()) return value;
   throw std::invalid_argument(fmt::format(
@@ -34,8 +39,12 @@ std::string ReferenceResolver::find(const std::string& variable,
       variables().read_env_file(path, known->second);
     }
   }
-  if (known->second.contains(variable)) return known->second.at(variable);
-  if (const char* const inherited = std::getenv(variable.c_str())) return inherited;
+  const char* const inherited = std::getenv(variable.c_str());
+  if (known->second.contains(variable) || inherited != nullptr) {
+    std::string value = known->second.contains(variable) ? known->second.at(variable) : inherited;
+    note_value(variable, value);
+    return value;
+  }
   throw std::invalid_argument(
       fmt::format("neither {} nor the environment has {}. Set it there, or remove the line",
                   workbench::enumerate(env_files), variable));

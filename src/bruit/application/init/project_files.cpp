@@ -94,6 +94,7 @@ std::optional<std::string> Interpolation::find(const std::string& name) const {
 
 std::string Interpolation::expand(std::string_view text, Marks marks) {
   last_unset_.clear();
+  last_values_.clear();
   return expand(text, 0, marks);
 }
 
@@ -155,6 +156,7 @@ std::string Interpolation::expand_braces(std::string_view inner, std::size_t dep
   if (rest.starts_with('+')) return value ? expand(rest.substr(1), depth + 1) : "";
   if (value) {
     ++values_taken_;
+    last_values_[name] = *value;
     return *value;
   }
   if (rest.starts_with('-')) return expand(rest.substr(1), depth + 1);

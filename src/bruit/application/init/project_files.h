@@ -35,6 +35,8 @@ class Interpolation {
   std::string expand(std::string_view text, Marks marks);
   // A variable that the last of these calls has read as empty, for lack of a value and a default.
   const std::string& unset_in_last_text() const { return last_unset_; }
+  // The variables whose values that call has taken.
+  const Variables& values_in_last_text() const { return last_values_; }
   // The environment of this process comes before .env.
   std::optional<std::string> find(const std::string& name) const;
   const Variables& dot_env() const { return dot_env_; }
@@ -54,6 +56,7 @@ class Interpolation {
   const Variables* being_read_ = nullptr;  // Its earlier lines count too.
   std::set<std::string> unset_;
   std::string last_unset_;
+  Variables last_values_;
   std::size_t values_taken_ = 0;  // from the environment or from a file
   std::size_t expanded_bytes_ = 0;
 };

@@ -57,8 +57,9 @@ Next dispatch_call(Machine& machine, Thread& thread) {
 
 Next with_file_times(Machine& machine, Thread& thread, decltype(CallRule::handler) handler) {
   if (auto& log = machine.neighbourhood.outside_log) log->on_call(machine, thread);
-  const AfterCall after = date_files(machine, thread);
   const bool may_fail = may_fail_in_view(machine, thread);
+  if (may_fail) lift_limits_of_view(machine, thread);
+  const AfterCall after = date_files(machine, thread);
   thread.result.reset();
   const std::optional<Next> in_container = handle_container_call(machine, thread);
   const Next next = in_container ? *in_container : handler(machine, thread);

@@ -208,18 +208,13 @@ void Tracer::unpack_directory(const std::string& archive, const std::string& dir
   unpack_files(archive, directory, nullptr);
 }
 
-void Tracer::watch_changes_of(std::uint32_t host) {
-  state_->neighbourhood.outside_log.value().watch_changes_of(host);
+void Tracer::compare_files_with(std::uint32_t host) {
+  state_->neighbourhood.outside_log.value().missed_changes().compare_with(host);
 }
 
 std::optional<UnsharedFile> Tracer::missed_change() const {
   const auto& log = state_->neighbourhood.outside_log;
-  return log ? log->missed_change() : std::nullopt;
-}
-
-void Tracer::save_caches(std::uint32_t host) const {
-  const auto& views = state_->neighbourhood.views;
-  if (const auto view = views.find(host); view != views.end()) view->second.save_caches();
+  return log ? log->missed_changes().first() : std::nullopt;
 }
 
 std::vector<UnsharedFile> Tracer::unshared_files() const {

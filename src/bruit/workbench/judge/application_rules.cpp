@@ -272,7 +272,7 @@ class ApplicationJudge : ApplicationFindings {
         rule == BlindCheck::refuse || policy.is_strict ? Severity::doubt : Severity::warning,
         {fmt::format(
             "The check passes while all services are down, so it may test nothing.{} Its runner "
-            "may have cached the result (Go needs -count=1), or skipped its tests{}. If it reads "
+            "may have cached the result, or skipped its tests{}. If it reads "
             "only what the load has recorded, add blind-check = \"accept\" to the file.",
             check.message.empty() ? "" : fmt::format(" It wrote \"{}\".", check.message),
             application.rules.stops_at_errors
@@ -282,7 +282,7 @@ class ApplicationJudge : ApplicationFindings {
 
   // A check that clears its data has nothing left to compare at its next attempt. The control shows
   // whether the time alone would have made it pass. A pool that reconnects only after a failed
-  // query needs the first attempt too, but fails it with an error instead of wrong data.
+  // query needs the first attempt too, so the control resends the requests that meet an error.
   void judge_repetition() {
     const std::vector<CommandRun>& checks = record.checks;
     if (checks.size() < 2) return;
@@ -307,7 +307,7 @@ class ApplicationJudge : ApplicationFindings {
       finding.message = failures.front();
       finding.origin = checks.front().origin;
       add_further_tests(finding, checks.front());
-    } else if (control && (control->has_passed || control->met_server_error)) {
+    } else if (control && control->has_passed) {
       add(kind, Severity::note, {fmt::format("{}. It had failed: {}", sentence, message)}).message =
           message;
     } else if (control) {

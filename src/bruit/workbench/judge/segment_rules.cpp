@@ -15,7 +15,6 @@ namespace bruit::workbench {
 namespace {
 
 constexpr unsigned first_client_error = 400;
-constexpr unsigned first_server_error = 500;
 constexpr unsigned service_unavailable = 503;
 
 bool is_server_error(const LoadRequest& request) {

@@ -79,6 +79,11 @@ bool Application::needs_test_without_services() const {
          !is_command();
 }
 
+const Secrets& secrets_of(const TestOptions& options) {
+  static const Secrets none;
+  return options.environment.application ? options.environment.application->secrets : none;
+}
+
 std::vector<ServiceHost> service_hosts_of(const TestOptions& options) {
   if (options.environment.application) return options.environment.application->hosts;
   std::vector<ServiceHost> hosts;

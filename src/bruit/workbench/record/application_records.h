@@ -7,7 +7,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "bruit/core/time.h"
@@ -47,7 +49,6 @@ struct CommandRun {
   std::string command{};
   FailureOrigin origin{};                          // of `message`
   std::vector<CommandFailure> further_failures{};  // the other failed tests of a step
-  bool met_server_error = false;                   // of a step, as ServerErrors::has_any()
 };
 
 struct ServiceExits {
@@ -128,7 +129,8 @@ struct ApplicationRecord {
   std::vector<CommandRun> checks{};
   std::vector<CommandRun> late_checks{};      // They follow those that decide the verdict.
   std::optional<CommandRun> control_check{};  // as run_check_control() returns it
-  std::vector<ServiceExits> exits{};          // of the hosts that had any
+  std::set<std::pair<std::string, unsigned>> check_errors{};  // the ServerErrors of the last check
+  std::vector<ServiceExits> exits{};                          // of the hosts that had any
   std::vector<AssertionRecord> assertions{};
   std::uint64_t uncounted_assertions = 0;   // beyond the limit; none of them was violated
   std::uint64_t unreadable_assertions = 0;  // lines that were damaged or too long

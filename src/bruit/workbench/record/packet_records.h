@@ -69,6 +69,8 @@ std::vector<NumberedSegment> numbered_segments(std::span<const PacketRecord> pac
 // bruit cannot send a longer request or pass on a longer reply.
 inline constexpr std::size_t raced_bytes_max = std::size_t{16} << 20U;
 
+inline constexpr unsigned first_server_error = 500;  // among the statuses of HTTP
+
 // An HTTP/1 request of an application's load, or one that bruit has sent in its name.
 struct LoadRequest {
   std::string label{};

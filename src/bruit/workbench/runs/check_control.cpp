@@ -25,7 +25,8 @@ std::optional<CommandRun> run_check_control(TestOptions options, const Applicati
                                             const std::atomic<bool>* stop) {
   auto delayed = std::make_shared<Application>(*options.environment.application);
   delayed->flags.check_at = record.checks.back().began.time_since_epoch();
-  delayed->check_attempts = record.checks.size() - 1;
+  delayed->usual_check_errors = record.check_errors;
+  delayed->check_attempts = 1;
   delayed->check_waits.resize(delayed->check_attempts);
   options.environment.application = std::move(delayed);
   options.environment.log_stderr = false;
@@ -37,13 +38,8 @@ std::optional<CommandRun> run_check_control(TestOptions options, const Applicati
   if (!timing.virtual_time || !timing.virtual_time->application) return std::nullopt;
   const std::vector<CommandRun>& checks = timing.virtual_time->application->checks;
   if (checks.empty()) return std::nullopt;
-  // The first attempt may only replace a dead connection, and the second one see the loss and clear
-  // it. So an error of a server excuses only the attempt that has met it.
-  const CommandRun& decisive = *std::find_if(checks.begin(), checks.end() - 1, [](const auto& run) {
-    return run.has_passed || !run.met_server_error;
-  });
-  if (decisive.has_passed || decisive.met_server_error) remove_tree(folder);
-  return decisive;
+  if (checks.front().has_passed) remove_tree(folder);
+  return checks.front();
 }
 
 }  // namespace bruit::workbench

@@ -17,9 +17,10 @@ namespace bruit::workbench {
 // Whether the verdict on this test of an application depends on the control.
 bool needs_check_control(const TestOptions& options, const ApplicationRecord& record);
 
-// The control has as many attempts as had failed. Returns the first one that no error of a server
-// excuses, or else the last, or nothing if the control has ended before its check. `folder` gets
-// the logs, and is kept only for a failure. The other arguments are those of run_sandboxes().
+// Returns the control's only attempt, or nothing if the control has ended before its check. In that
+// attempt, bruit resends each request that meets an error which the passing attempt did not have.
+// `folder` gets the logs, and is kept only for a failure. The other arguments are those of
+// run_sandboxes().
 std::optional<CommandRun> run_check_control(TestOptions options, const ApplicationRecord& record,
                                             const Program& program,
                                             const std::filesystem::path& folder,

@@ -9,55 +9,66 @@
 namespace bruit::sandbox {
 namespace {
 
-// Tests may share these caches without being inconclusive. A directory is named by the end of its
-// path. pytest's has a tag as well, but another test may not have written it yet.
-constexpr std::array<std::string_view, 10> cache_directories{
-    "/__pycache__",        "/.pytest_cache", "/.hypothesis",    "/node_modules/.cache",
-    "/node_modules/.vite", "/.nyc_output",   "/.phpunit.cache", "/.npm/_cacache",
-    "/.npm/_logs",         "/go/telemetry"};
+// A directory is named by the end of its path.
+constexpr std::array cache_directories{"/__pycache__",
+                                       "/.pytest_cache",
+                                       "/.hypothesis",
+                                       "/.mypy_cache",
+                                       "/.ruff_cache",
+                                       "/.cache/pip",
+                                       "/.cache/uv",
+                                       "/node_modules/.cache",
+                                       "/node_modules/.vite",
+                                       "/.nyc_output",
+                                       "/.npm/_cacache",
+                                       "/.npm/_logs",
+                                       "/.phpunit.cache",
+                                       "/go/telemetry",
+                                       "/pkg/mod/cache",
+                                       "/.gradle",
+                                       "/.ccache",
+                                       "/.cache/ccache",
+                                       "cache/fontconfig",
+                                       "/tmp/cache/bootsnap"};
 // pytest fills its directory under such a name, and then renames it.
 constexpr std::string_view new_pytest_cache = "pytest-cache-files-";
+// Cargo keeps these for each profile. The programs that users run lie beside them.
+constexpr std::array cargo_directories{".fingerprint", "build", "deps", "incremental"};
 
-struct CacheMark {
-  const char* file;
-  std::string_view beginning;
-};
-// The first is that of the Cache Directory Tagging Specification.
-constexpr std::array<CacheMark, 2> cache_marks{
-    {{"CACHEDIR.TAG", "Signature: 8a477f597d28d172789f06886806bc55"},
-     {"README", "This directory holds cached build artifacts from the Go build system."}}};
-
-bool has_cache_mark(const std::filesystem::path& directory, const CacheMark& mark) {
+bool has_cache_mark(const std::filesystem::path& file, std::string_view beginning) {
   std::error_code ignored;
-  if (!std::filesystem::is_regular_file(directory / mark.file, ignored)) return false;
-  std::string text(mark.beginning.size(), '\0');
-  std::ifstream(directory / mark.file).read(text.data(), std::ssize(text));
-  return text == mark.beginning;
+  if (!std::filesystem::is_regular_file(file, ignored)) return false;
+  std::string text(beginning.size(), '\0');
+  std::ifstream(file).read(text.data(), std::ssize(text));
+  return text == beginning;
 }
 
-bool is_cache_directory(const std::filesystem::path& directory) {
+bool is_named_cache(const std::filesystem::path& directory) {
+  const std::string name = directory.filename();
   const auto ends_path = [&](std::string_view end) { return directory.native().ends_with(end); };
-  const auto is_there = [&](const CacheMark& mark) { return has_cache_mark(directory, mark); };
-  return std::ranges::any_of(cache_directories, ends_path) ||
-         directory.filename().native().starts_with(new_pytest_cache) ||
-         std::ranges::any_of(cache_marks, is_there);
+  std::error_code ignored;
+  return std::ranges::any_of(cache_directories, ends_path) || name.starts_with(new_pytest_cache) ||
+         (std::ranges::contains(cargo_directories, name) &&
+          std::filesystem::is_directory(directory.parent_path() / ".fingerprint", ignored)) ||
+         has_cache_mark(directory / "README",
+                        "This directory holds cached build artifacts from the Go build system.");
+}
+
+// By the Cache Directory Tagging Specification.
+bool is_tagged_cache(const std::filesystem::path& directory) {
+  return has_cache_mark(directory / "CACHEDIR.TAG", "Signature: 8a477f597d28d172789f06886806bc55");
 }
 
 }  // namespace
 
 // coverage.py adds a suffix for each process, and SQLite one for its journal. npm notes in a file
-// when it has last looked for a newer version of itself.
+// when it has last looked for a newer version of itself, and Cargo when it has last used a crate.
 bool has_name_of_cache_file(const std::filesystem::path& path) {
   const std::string name = path.filename();
   return name == ".coverage" || name == ".coverage-journal" || name.starts_with(".coverage.") ||
          name == ".phpunit.result.cache" || name == "_update-notifier-last-checked" ||
-         name.ends_with(".pyc");
-}
-
-bool is_record_of_failures(const std::filesystem::path& path) {
-  const std::string name = path.filename();
-  return name == ".pytest_cache" || name.starts_with(new_pytest_cache) ||
-         name == ".phpunit.cache" || name == ".phpunit.result.cache";
+         name == ".rustc_info.json" || name.starts_with(".global-cache") ||
+         name.starts_with(".package-cache") || name.ends_with(".pyc");
 }
 
 bool CacheFinder::contain(const std::filesystem::path& path) {
@@ -65,7 +76,11 @@ bool CacheFinder::contain(const std::filesystem::path& path) {
   for (auto each = path.lexically_normal(); each.has_relative_path(); each = each.parent_path()) {
     if (inside_.starts_with((each / "").native())) return false;
     const auto [known, is_new] = is_cache_.try_emplace(each);
-    if (is_new) known->second = is_cache_directory(root_ + each.native());
+    if (is_new) {
+      const std::filesystem::path directory = root_ + each.native();
+      known->second = is_named_cache(directory) ||
+                      (scope_ == Scope::named_or_tagged && is_tagged_cache(directory));
+    }
     if (known->second) return true;
   }
   return false;

@@ -110,7 +110,8 @@ class Archive {
   // The tracer is outside the view's namespace, so the removal of a mount point would succeed, and
   // would detach the mount.
   void remove(const std::string& path, const DiskPlace& place) const {
-    const bool stays = view_ != nullptr && view_->is_mount_point(path);
+    const bool stays =
+        view_ != nullptr && (view_->is_mount_point(path) || view_->is_split_tree(path));
     if (stays) ::chmod(place.path.c_str(), S_IRWXU);  // The next entry has its mode.
     for (const std::filesystem::path& each :
          stays ? entries_of(place.path) : std::vector<std::filesystem::path>{place.path}) {

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <optional>
 #include <string_view>
 #include <unordered_map>
@@ -58,45 +59,70 @@ bool has_changed_since(const struct stat& file, std::timespec time) {
 }  // namespace
 
 void OutsideLog::on_call(const Machine& machine, const Thread& thread) {
-  struct Argument {
-    Access access;
-    int index;
-    bool has_directory;
+  enum class Form : std::uint8_t { path, descriptor, open, rename };
+  struct Rule {
+    Form form;
+    Access access = {};
+    int index = 0;  // of the path
+    bool has_directory = false;
   };
-  // The calls are named, because no processor has all of them. A rename moves what an earlier test
-  // may have written to a name that then counts as this test's own, so it reads its source.
+  // The calls are named, because no processor has all of them.
   static const auto rules = [] {
     using enum Access;
-    const std::initializer_list<std::pair<std::string_view, std::vector<Argument>>> table{
-        {"stat lstat access readlink", {{examine, 0, false}}},
-        {"newfstatat statx faccessat faccessat2 readlinkat", {{examine, 1, true}}},
-        {"execve", {{read, 0, false}}},
-        {"execveat", {{read, 1, true}}},
-        {"truncate", {{change, 0, false}}},
-        {"link symlink", {{examine, 1, false}, {change, 1, false}}},
-        {"symlinkat", {{examine, 2, true}, {change, 2, true}}},
-        {"linkat", {{examine, 3, true}, {change, 3, true}}},
-        {"unlink", {{replace, 0, false}}},
-        {"unlinkat", {{replace, 1, true}}},
-        {"rename", {{read, 0, false}, {replace, 0, false}, {replace, 1, false}}},
-        {"renameat renameat2", {{read, 1, true}, {replace, 1, true}, {replace, 3, true}}},
-        {"open openat openat2 creat getdents getdents64", {}}};
-    std::unordered_map<long, std::vector<Argument>> by_number;
-    for (const auto& [names, arguments] : table) {
-      for (const long number : numbers_of_calls(names)) by_number.emplace(number, arguments);
+    const std::initializer_list<std::pair<std::string_view, Rule>> table{
+        {"stat lstat access readlink", {Form::path, examine}},
+        {"newfstatat statx faccessat faccessat2 readlinkat", {Form::path, examine, 1, true}},
+        {"execve", {Form::path, read}},
+        {"execveat", {Form::path, read, 1, true}},
+        {"truncate", {Form::path, change}},
+        {"link symlink", {Form::path, replace, 1}},
+        {"symlinkat", {Form::path, replace, 2, true}},
+        {"linkat", {Form::path, replace, 3, true}},
+        {"unlink", {Form::path, remove}},
+        {"unlinkat", {Form::path, remove, 1, true}},
+        {"rename", {.form = Form::rename}},
+        {"renameat renameat2", {.form = Form::rename, .index = 1, .has_directory = true}},
+        {"read readv pread64 preadv preadv2", {Form::descriptor, read}},
+        {"getdents getdents64", {Form::descriptor, list}},
+        {"open openat openat2 creat", {Form::open}}};
+    std::unordered_map<long, Rule> by_number;
+    for (const auto& [names, rule] : table) {
+      for (const long number : numbers_of_calls(names)) by_number.emplace(number, rule);
     }
     return by_number;
   }();
-  const auto rule = rules.find(thread.tracee.number());
-  if (rule == rules.end()) return;
-  if (rule->first == SYS_getdents64 || rule->first == SYS_getdents) {
-    return on_listing(machine, thread);
-  }
-  if (rule->second.empty()) return on_open(machine, thread);
-  for (const auto& [access, index, has_directory] : rule->second) {
-    const GuestPath path = path_in(thread.tracee, index, has_directory);
-    note(machine, outside_path_of(machine, thread, path), access);
-  }
+  const auto found = rules.find(thread.tracee.number());
+  if (found == rules.end()) return;
+  const Rule& rule = found->second;
+  if (rule.form == Form::open) return on_open(machine, thread);
+  if (rule.form == Form::descriptor) return on_use_of_descriptor(machine, thread, rule.access);
+  const auto path_at = [&](int index) {
+    return outside_path_of(machine, thread, path_in(thread.tracee, index, rule.has_directory));
+  };
+  const std::string path = path_at(rule.index);
+  if (rule.form == Form::rename) return on_rename(machine, path, path_at(2 * rule.index + 1));
+  // A link replaces nothing, so it fails if an earlier test has left its name.
+  if (rule.access == Access::replace) record(machine, path, Access::examine);
+  note(machine, path, rule.access);
+}
+
+// A rename moves what an earlier test may have written to a name that then counts as this test's
+// own, so its source is an input.
+void OutsideLog::on_rename(const Machine& machine, const std::string& from, const std::string& to) {
+  record(machine, from, Access::read);
+  record(machine, from, Access::remove);
+  record(machine, to, Access::replace);
+  if (!from.empty() && !to.empty()) return missed_changes_.on_rename(machine, from, to);
+  if (!to.empty()) missed_changes_.on_replacement(machine, to, /*is_removal=*/false);
+}
+
+void OutsideLog::on_use_of_descriptor(const Machine& machine, const Thread& thread, Access access) {
+  if (access == Access::read && !missed_changes_.has_contested_files()) return;
+  const std::string absolute = thread.tracee.path_of(thread.tracee.int_arg(0));
+  const std::string path = absolute.starts_with('/') ? outside_path_of(machine, absolute) : "";
+  if (path.empty()) return;
+  if (access == Access::list) return missed_changes_.on_listing(machine, path);
+  if (missed_changes_.is_contested(path)) missed_changes_.on_read(machine, path);
 }
 
 void OutsideLog::on_open(const Machine& machine, const Thread& thread) {
@@ -112,11 +138,17 @@ void OutsideLog::on_open(const Machine& machine, const Thread& thread) {
   const bool is_new = has(O_CREAT) && !status_of(machine, thread, given);
   // Such a call fails if an earlier test has left the file, as with a stale lock.
   if (has(O_CREAT | O_EXCL) && !is_new) return note(machine, path, Access::examine);
-  // SQLite would create an empty database in place of the one that the watched host has filled.
-  if (is_new && has(O_RDWR) && !has(O_TRUNC)) look_for_change(machine, path, Access::read);
-  if (is_new || has(O_TRUNC)) return note(machine, path, Access::replace);
-  if ((call.flags & O_ACCMODE) != O_WRONLY) note(machine, path, Access::read);
-  if ((call.flags & O_ACCMODE) != O_RDONLY) note(machine, path, Access::change);
+  const bool may_read = (call.flags & O_ACCMODE) != O_WRONLY;
+  const bool is_for_output = !may_read || has(O_APPEND) || has(O_EXCL);
+  if (has(O_TRUNC) || (is_new && is_for_output)) return note(machine, path, Access::replace);
+  // A new file does not become the host's own here. SQLite opens a database that way, and would
+  // create an empty one in place of the one that another host has filled.
+  if (may_read) missed_changes_.expect_reads(machine, path);
+  if (!is_for_output) missed_changes_.on_read(machine, path, /*may_create=*/has(O_CREAT));
+  if (may_read && !is_new) record(machine, path, Access::read);
+  if (!is_new && (call.flags & O_ACCMODE) == O_RDONLY) return;
+  missed_changes_.on_change(machine, path);
+  record(machine, path, is_new ? Access::replace : Access::change);
 }
 
 void OutsideLog::on_lookup(const Machine& machine, const std::string& path, int flags) {
@@ -132,41 +164,6 @@ void OutsideLog::on_lookup(const Machine& machine, const std::string& path, int 
   }
 }
 
-const View* OutsideLog::watched_view(const Machine& machine) const {
-  if (!watched_ || missed_change_ || machine.host->index == *watched_) return nullptr;
-  const auto& views = machine.neighbourhood.views;
-  const auto view = views.find(*watched_);
-  return view != views.end() && view->second.may_have_changes() ? &view->second : nullptr;
-}
-
-// Hosts often create the same directory, so a directory counts only if a host opens it, and the
-// machine lacks it. A listing of any other one reaches on_listing().
-void OutsideLog::look_for_change(const Machine& machine, const std::string& path, Access access) {
-  const View* const view = watched_view(machine);
-  const std::uint32_t host = machine.host->index;
-  if (view == nullptr || users_[path].copy_owners.contains(host)) return;
-  std::optional<std::string> changed = view->changed_file(path);
-  if (!changed && access != Access::examine && ::access(path.c_str(), F_OK) != 0) {
-    changed = view->changed_entry(path);
-  }
-  if (changed) missed_change_ = {*changed, watched_.value(), host};
-}
-
-// Python lists each directory of its modules, where a step may also have written a report. A
-// listing of /tmp never has the entries of others.
-void OutsideLog::on_listing(const Machine& machine, const Thread& thread) {
-  const View* const view = watched_view(machine);
-  if (view == nullptr) return;
-  const std::string directory =
-      outside_path_of(machine, thread.tracee.path_of(thread.tracee.int_arg(0)));
-  if (directory.empty() || directory == "/tmp") return;
-  const std::optional<std::string> changed = view->changed_entry(directory);
-  const auto is_module = [](const auto& entry) { return entry.extension() == ".py"; };
-  if (changed && std::ranges::none_of(entries_of(directory), is_module)) {
-    missed_change_ = {*changed, watched_.value(), machine.host->index};
-  }
-}
-
 bool OutsideLog::note_user(const Machine& machine, const std::string& path, Access access) {
   const std::uint32_t host = machine.host->index;
   Users& users = users_[path];
@@ -176,14 +173,25 @@ bool OutsideLog::note_user(const Machine& machine, const std::string& path, Acce
   }
   if (machine.view == nullptr || !machine.view->copies(path)) return true;
   users.copy_writers.insert(host);
-  if (host == watched_) std::erase_if(users.copy_owners, [&](auto each) { return each != host; });
-  if (access == Access::replace) users.copy_owners.insert(host);
+  if (access != Access::change) users.copy_owners.insert(host);
   return false;
 }
 
 void OutsideLog::note(const Machine& machine, const std::string& path, Access access) {
   if (path.empty()) return;
-  if (access != Access::change && access != Access::replace) look_for_change(machine, path, access);
+  if (access == Access::read) missed_changes_.on_read(machine, path);
+  if (access == Access::change) missed_changes_.on_change(machine, path);
+  if (access == Access::replace || access == Access::remove) {
+    missed_changes_.on_replacement(machine, path, /*is_removal=*/access == Access::remove);
+  }
+  if (access == Access::read || access == Access::list) {
+    missed_changes_.on_open_directory(machine, path);
+  }
+  record(machine, path, access);
+}
+
+void OutsideLog::record(const Machine& machine, const std::string& path, Access access) {
+  if (path.empty()) return;
   if (access == Access::list) {
     listed_[path].insert(machine.host->index);
     return;
@@ -195,7 +203,7 @@ void OutsideLog::note(const Machine& machine, const std::string& path, Access ac
     if (const auto source = source_of_compiled_module(path)) note(machine, *source, access);
   } else {
     use.is_written = true;
-    use.is_replaced = use.is_replaced || access == Access::replace;
+    use.is_replaced = use.is_replaced || access != Access::change;
   }
 }
 
@@ -227,7 +235,8 @@ bool OutsideLog::is_listed_for_output(const std::string& directory, std::uint32_
 std::set<std::uint32_t> OutsideLog::readers_of(const std::string& path, const Users& users) const {
   std::set<std::uint32_t> readers = users.readers;
   if (::access(path.c_str(), F_OK) != 0) {
-    readers.insert(users.examiners.begin(), users.examiners.end());
+    std::ranges::set_difference(users.examiners, users.copy_writers,
+                                std::inserter(readers, readers.end()));
   }
   if (const auto listed = listed_.find(path.substr(0, path.rfind('/'))); listed != listed_.end()) {
     for (const std::uint32_t host : listed->second) {

@@ -4,11 +4,11 @@
 #include <cstdint>
 #include <ctime>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "bruit/sandbox/linux/host/missed_changes.h"
 #include "bruit/sandbox/outside_files.h"
 #include "bruit/sandbox/private_files.h"
 
@@ -16,7 +16,6 @@ namespace bruit::sandbox {
 
 struct Machine;
 struct Thread;
-class View;
 
 class OutsideLog {
  public:
@@ -25,9 +24,8 @@ class OutsideLog {
   // The same for an open() of an absolute path with these flags, which change nothing.
   void on_lookup(const Machine& machine, const std::string& path, int flags);
 
-  // As in Tracer.
-  void watch_changes_of(std::uint32_t host) { watched_ = host; }
-  const std::optional<UnsharedFile>& missed_change() const { return missed_change_; }
+  MissedChanges& missed_changes() { return missed_changes_; }
+  const MissedChanges& missed_changes() const { return missed_changes_; }
 
   // `began` is the start of the test, on the clock that dates files.
   OutsideFiles files(std::timespec began) const;
@@ -40,7 +38,8 @@ class OutsideLog {
     read,
     list,
     change,
-    replace,  // It discards the contents, or removes the file.
+    replace,  // It creates the file, or discards its contents.
+    remove,
   };
   struct Use {
     bool was_read = false;  // as it was before the test
@@ -52,8 +51,7 @@ class OutsideLog {
     std::set<std::uint32_t> examiners;
     std::set<std::uint32_t> readers;
     std::set<std::uint32_t> copy_writers;
-    // They have replaced their copy, and the watched host has not written its own since.
-    std::set<std::uint32_t> copy_owners;
+    std::set<std::uint32_t> copy_owners;  // They have replaced or removed their copy.
   };
 
   // Returns whether the access concerns the real file.
@@ -61,14 +59,13 @@ class OutsideLog {
   std::set<std::uint32_t> readers_of(const std::string& path, const Users& users) const;
   bool is_listed_for_output(const std::string& directory, std::uint32_t host) const;
   void on_open(const Machine& machine, const Thread& thread);
+  // The first also tells `missed_changes_`. Both ignore an empty path.
   void note(const Machine& machine, const std::string& path, Access access);
-  // Null unless the watched host is another one, and may have changed a file.
-  const View* watched_view(const Machine& machine) const;
-  void look_for_change(const Machine& machine, const std::string& path, Access access);
-  void on_listing(const Machine& machine, const Thread& thread);
+  void record(const Machine& machine, const std::string& path, Access access);
+  void on_rename(const Machine& machine, const std::string& from, const std::string& to);
+  void on_use_of_descriptor(const Machine& machine, const Thread& thread, Access access);
 
-  std::optional<std::uint32_t> watched_;
-  std::optional<UnsharedFile> missed_change_;
+  MissedChanges missed_changes_;
   std::map<std::string, Use> uses_;
   std::map<std::string, Users> users_;
   std::map<std::string, std::set<std::uint32_t>> listed_;                // with the hosts

@@ -1,6 +1,7 @@
 // What the caller of the network does to single segments, and its own client.
 #include <algorithm>
 #include <cassert>
+#include <cerrno>
 #include <chrono>
 #include <utility>
 
@@ -18,7 +19,8 @@ void Network::follow_plan(Socket& sender, Segment segment) {
   std::deque<Segment>& outbox = sender.connection.outbox;
   const WirePacket packet = packet_of(sender, segment);
   const bool is_planned =
-      packet.kind == WirePacket::Kind::data || packet.kind == WirePacket::Kind::close;
+      packet.kind == WirePacket::Kind::data || packet.kind == WirePacket::Kind::close ||
+      (packet.kind == WirePacket::Kind::reset && sender.state == Socket::State::open);
   if (!options_.on_send || !is_planned || packet.from == packet.to) {
     return outbox.push_back(std::move(segment));
   }
@@ -98,6 +100,35 @@ void Network::answer(std::uint64_t connection, std::string_view bytes, bool clos
   if (end.has_sent_fin) return;
   send_segments(*server, bytes);
   if (closes) send(*server, WirePacket::Kind::close);
+}
+
+// Besides the server's end, a socket of refuse() may be sending a reset to the client.
+void Network::detach(std::uint64_t connection) {
+  Socket* const client = find(connection);
+  if (client == nullptr || client->state == Socket::State::broken) return;
+  for (auto next = sockets_.begin(); next != sockets_.end();) {
+    Socket& server = (next++)->second;
+    if (server.connection.peer != connection) continue;
+    if (server.is_closed) {
+      erase(server);
+      continue;
+    }
+    server.connection.peer = 0;
+    server.connection.outbox.clear();
+    server.connection.has_received_fin = true;
+    set_timer(server);
+    server.room_in_window() == 0 ? fail(server, ECONNRESET) : flush(server);
+  }
+  Socket& stand_in = accept(*client);
+  stand_in.is_own_client = true;
+  if (client->state == Socket::State::connecting) return send(stand_in, WirePacket::Kind::accept);
+  Connection& end = client->connection;
+  end.peer = stand_in.id;
+  end.retry.reset();
+  std::size_t arrived = end.unacknowledged;
+  for (const Segment& segment : end.outbox) arrived -= segment.bytes.size();
+  update_window(stand_in, arrived);
+  set_timer(*client);
 }
 
 void Network::close_client(std::uint64_t connection) {

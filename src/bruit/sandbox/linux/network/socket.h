@@ -119,7 +119,7 @@ struct Socket {
   Protocol protocol = Protocol::tcp;
   bool is_ipv6 = false;         // Its family is AF_INET6. Only then can its addresses be of IPv6.
   bool is_name_server = false;  // The network itself has accepted this connection.
-  bool is_own_client = false;   // as Segments::open_client() makes one
+  bool is_own_client = false;   // It has no process, and discards what it receives.
   State state = State::fresh;
   bool is_closed = false;  // by the program; the socket lingers until its outbox is empty
   int error = 0;           // that the next call reports

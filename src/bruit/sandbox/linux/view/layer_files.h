@@ -3,6 +3,7 @@
 
 #include <sys/stat.h>
 #include <sys/xattr.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -21,6 +22,11 @@ inline struct stat status_at(const std::string& path) {
 
 inline FileTime modification_of(const struct stat& file) {
   return {file.st_mtim.tv_sec, file.st_mtim.tv_nsec};
+}
+
+// The user namespace of an ordinary user has no other ids.
+inline bool has_own_ids(const struct stat& file) {
+  return file.st_uid == ::geteuid() && file.st_gid == ::getegid();
 }
 
 // The kernel's Documentation/filesystems/overlayfs.rst describes whiteouts and these attributes.

@@ -54,9 +54,8 @@ View::View(const Sandbox::Host& host)
   if (!root_.is_open() || !upper_.is_open()) throw_error("cannot open the private files of a host");
   const std::string root = path_through(root_);
   first_free_inodes_ = free_inodes_of(upper_);
-  std::timespec now{};
-  ::clock_gettime(CLOCK_REALTIME_COARSE, &now);
-  created_ = {now.tv_sec, now.tv_nsec};
+  split_trees_ = plan.split_trees;
+  has_foreign_directories_ = plan.has_foreign_directories;
   if (image_) {
     project_ = image_->directory;
     layers_ = plan.layers;
@@ -82,7 +81,9 @@ View::View(const Sandbox::Host& host)
     }
   }
   for (const std::string& path : plan.copies) {
-    copies_.emplace(path, modification_of(status_at(upper_path(path))));
+    const struct stat copy = status_at(upper_path(path));
+    copies_.emplace(path, modification_of(copy));
+    copied_inodes_.insert(id_of(copy));
     if (image_ && !is_writable_tree(root + path)) real_trees_.push_back(path);
   }
   if (image_ || !covers("/tmp")) return;
@@ -100,11 +101,14 @@ std::string View::upper_path(const std::string& path) const {
   return path_through(upper_) + below;
 }
 
-CacheFinder View::current_caches() const { return CacheFinder(project_, path_through(root_)); }
+CacheFinder View::current_caches(CacheFinder::Scope scope) const {
+  return CacheFinder(project_, path_through(root_), scope);
+}
 
 // A change of a file of the lower layer takes an inode of the upper one, and so does its removal.
 bool View::may_have_changes() const {
-  return !copies_.empty() || !volumes_.empty() || free_inodes_of(upper_) != first_free_inodes_;
+  return !copies_.empty() || !volumes_.empty() || !joined_trees_.empty() ||
+         free_inodes_of(upper_) != first_free_inodes_;
 }
 
 bool View::is_in_volume(const std::string& path) const {
@@ -247,8 +251,9 @@ void View::add_written_files(const std::string& top, std::vector<WrittenFile>& f
     const bool is_removed =
         is_whiteout(file) && !is_new(path) && !S_ISSOCK(status_at(path).st_mode);
     if ((!S_ISREG(file.st_mode) && !is_removed) || !covers(path) || is_mere_copy) continue;
+    const bool is_copy = is_copied_up(entry->path()) || copied_inodes_.contains(id_of(file));
     files.push_back({names_.name_of(path), entry->path(), static_cast<std::uint64_t>(file.st_size),
-                     caches.contain(path), is_new(path) && !is_copied_up(entry->path())});
+                     caches.contain(path), is_new(path) && !is_copy});
   }
 }
 
@@ -271,7 +276,8 @@ void View::add_changes(const std::string& directory, std::vector<Change>& change
   for (const std::filesystem::path& entry : entries) {
     const std::string path = directory + "/" + entry.filename().string();
     if (!covers(path) || std::ranges::count(layers_, path, &ViewPlan::Layer::top) > 0) continue;
-    changes.push_back({path, !S_ISDIR(status_at(entry).st_mode) || hides_lower_directory(entry)});
+    changes.push_back({path, !S_ISDIR(status_at(entry).st_mode) || hides_lower_directory(entry) ||
+                                 is_in_joined_tree(path)});
     if (!changes.back().is_replaced) add_changes(path, changes);
   }
 }

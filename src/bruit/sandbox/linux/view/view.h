@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -97,27 +98,37 @@ class View {
   // Each directory comes before its entries, and the order is the same in every run.
   std::vector<Change> changes() const;
 
-  // The next three compare the view with the machine's files, and ignore caches. The first is
-  // cheap, and the other two return nothing while it is false. Their paths are those of the
-  // machine, and may have links. They return the path of the file that differs.
+  // The next five compare the view with the machine's files. The first is cheap, and the others
+  // find nothing while it is false. Their paths are those of the machine.
   bool may_have_changes() const;
+  bool has_changed_copy(const std::string& path) const;
+  bool has_empty_copy(const std::string& path) const;
+  // These two follow links, ignore the named caches, and return the path of the file that differs.
   std::optional<std::string> changed_file(const std::string& path) const;
-  std::optional<std::string> changed_entry(const std::string& directory) const;
+  using PathFilter = std::function<bool(const std::string&)>;
+  std::optional<std::string> changed_entry(const std::string& directory,
+                                           const PathFilter& counts) const;
 
-  // As in Tracer.
-  void save_caches() const;
+  // The next four lift limits of the overlays that an ordinary user would otherwise meet.
+  // Whether the directory is a mount only because a real mount lies beside it.
+  bool is_split_tree(const std::string& path) const { return split_trees_.contains(path); }
+  // Makes such a directory a plain one if it is empty, so that the host can remove or replace it.
+  void join_split_tree(const std::string& path) const;
+  // Whether the project has directories of a supplementary group.
+  bool has_foreign_directories() const { return has_foreign_directories_; }
+  // Copies a regular file that the overlay cannot copy, because the user namespace has no id for
+  // its owner or its group. It does nothing for any other path.
+  void adopt_foreign_file(const std::string& path) const;
 
  private:
   // The opposite of path_on_machine(). It is empty if the host does not have a copy of the path.
   std::string path_in_view(const std::string& path) const;
   bool is_in_volume(const std::string& path) const;
   bool is_new(const std::string& path) const;
-  bool has_changed(const std::string& path_on_machine) const;
-  void save_caches_below(const std::string& directory, CacheFinder& caches) const;
-  bool may_save_cache(const std::string& path) const;
-  void save_tree(const std::string& path, bool is_whole) const;
+  bool is_in_joined_tree(const std::string& path) const;
+  bool is_named_cache(const std::string& path_on_machine) const;
   // It knows the caches that the host has created too.
-  CacheFinder current_caches() const;
+  CacheFinder current_caches(CacheFinder::Scope scope = CacheFinder::Scope::named_or_tagged) const;
   void add_changes(const std::string& directory, std::vector<Change>& changes) const;
   void add_written_files(const std::string& top, std::vector<WrittenFile>& files) const;
   std::string upper_path(const std::string& path) const;
@@ -126,7 +137,6 @@ class View {
   std::vector<std::string> volumes_;
   std::vector<std::string> network_files_;
   std::vector<std::string> filled_volumes_;
-  FileTime created_{};                 // on the clock that dates files
   std::uint64_t first_free_inodes_{};  // of the upper layers
   std::optional<Image> image_;
   std::vector<ViewPlan::Layer> layers_;
@@ -141,6 +151,11 @@ class View {
   FileId tmp_{};
   std::set<std::string> first_entries_of_tmp_;  // in the upper layer
   std::map<std::string, FileTime> copies_;      // with their times of modification
+  bool has_foreign_directories_ = false;
+  mutable std::set<std::string> split_trees_;
+  mutable std::vector<std::string> joined_trees_;  // Nothing of the machine's is left in them.
+  // The inodes of the upper layer that bruit has filled from files of the machine.
+  mutable std::set<FileId> copied_inodes_;
 };
 
 }  // namespace bruit::sandbox

@@ -20,19 +20,27 @@ namespace {
 struct ChangedPaths {
   int first = 0;
   int second = -1;
+  int removed = -1;  // the one that may name a directory which the call removes or replaces
   bool is_open = false;
+  bool copies_first = false;  // An overlay must copy the first one into its upper layer.
 };
 
 // The calls are named, because no processor has all of them.
 const ChangedPaths* changed_paths_of(const Tracee& tracee) {
   static const auto by_number = [] {
     const std::initializer_list<std::pair<std::string_view, ChangedPaths>> table{
-        {"open creat", {.is_open = true}},
-        {"openat openat2", {.first = 1, .is_open = true}},
-        {"mkdir rmdir unlink truncate chmod chown", {}},
-        {"mkdirat unlinkat fchmodat fchownat", {.first = 1}},
-        {"rename link", {.second = 1}},
-        {"renameat renameat2 linkat", {.first = 1, .second = 3}}};
+        {"open creat", {.is_open = true, .copies_first = true}},
+        {"openat openat2", {.first = 1, .is_open = true, .copies_first = true}},
+        {"mkdir unlink", {}},
+        {"mkdirat", {.first = 1}},
+        {"rmdir", {.removed = 0}},
+        {"unlinkat", {.first = 1, .removed = 1}},
+        {"truncate chmod chown", {.copies_first = true}},
+        {"fchmodat fchownat", {.first = 1, .copies_first = true}},
+        {"link", {.second = 1}},
+        {"linkat", {.first = 1, .second = 3}},
+        {"rename", {.second = 1, .removed = 1, .copies_first = true}},
+        {"renameat renameat2", {.first = 1, .second = 3, .removed = 3, .copies_first = true}}};
     std::unordered_map<long, ChangedPaths> rows;
     for (const auto& [names, paths] : table) {
       for (const long number : numbers_of_calls(names)) rows.emplace(number, paths);
@@ -56,6 +64,15 @@ std::optional<Next> on_link_in_view(Machine& machine, Thread& thread) {
       path_of_argument(machine, thread.tracee, changed_paths_of(thread.tracee)->first);
   if (!machine.view->covers(source) || !machine.view->is_from_machine(source)) return std::nullopt;
   return finish(thread, -EXDEV);
+}
+
+// An overlay gives an ordinary user the same error for any directory of the machine. Programs that
+// move files expect it, and copy them instead.
+std::optional<Next> on_rename_in_view(Machine& machine, Thread& thread) {
+  if (machine.view == nullptr || !machine.view->has_user_namespace()) return std::nullopt;
+  const std::string source =
+      path_of_argument(machine, thread.tracee, changed_paths_of(thread.tracee)->first);
+  return machine.view->is_split_tree(source) ? std::optional(finish(thread, -EXDEV)) : std::nullopt;
 }
 
 // A handle leads past the overlays to the real file. A container lacks that capability too.
@@ -99,6 +116,9 @@ std::vector<HostRule> view_rules() {
           {openat2_number, before_change_of_system_file},
           {SYS_link, on_link_in_view},
           {SYS_linkat, on_link_in_view},
+          {SYS_rename, on_rename_in_view},
+          {SYS_renameat, on_rename_in_view},
+          {SYS_renameat2, on_rename_in_view},
           {SYS_open_by_handle_at, on_open_by_handle}};
 }
 
@@ -110,6 +130,20 @@ bool may_fail_in_view(const Machine& machine, const Thread& thread) {
   if ((open.flags & (O_ACCMODE | O_CREAT)) == O_RDONLY) return false;
   const std::optional<struct stat> file = status_of(machine, thread, open.path(thread.tracee));
   return !file || S_ISREG(file->st_mode);
+}
+
+void lift_limits_of_view(const Machine& machine, const Thread& thread) {
+  const View& view = *machine.view;
+  if (!view.has_user_namespace()) return;
+  const Tracee& tracee = thread.tracee;
+  const ChangedPaths& paths = *changed_paths_of(tracee);
+  if (paths.removed >= 0 &&
+      (tracee.number() != SYS_unlinkat || (tracee.int_arg(2) & AT_REMOVEDIR) != 0)) {
+    view.join_split_tree(path_of_argument(machine, tracee, paths.removed));
+  }
+  if (view.has_foreign_directories() && paths.copies_first) {
+    view.adopt_foreign_file(path_of_argument(machine, tracee, paths.first));
+  }
 }
 
 void note_error_of_view(Machine& machine, const Thread& thread, long result) {

@@ -9,6 +9,8 @@ namespace bruit::sandbox {
 
 // Whether the thread's call changes a private file, and cannot block. Pass its result to the next.
 bool may_fail_in_view(const Machine& machine, const Thread& thread);
+// Call this before such a call runs. Throws TooManyChanges.
+void lift_limits_of_view(const Machine& machine, const Thread& thread);
 // Notes an error that the machine's files would not have caused. Throws TooManyChanges.
 void note_error_of_view(Machine& machine, const Thread& thread, long result);
 

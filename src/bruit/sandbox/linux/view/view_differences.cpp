@@ -34,10 +34,17 @@ std::string View::path_in_view(const std::string& path) const {
   return {};
 }
 
-bool View::has_changed(const std::string& path_on_machine) const {
+bool View::has_changed_copy(const std::string& path_on_machine) const {
   const std::string path = path_in_view(path_on_machine);
   if (path.empty()) return false;
   if (is_in_volume(path)) return S_ISREG(status_at(place_of(path).path).st_mode);
+  const auto has_file = [&] {
+    const auto is_file = [](const struct stat& file) {
+      return file.st_ino != 0 && !S_ISDIR(file.st_mode) && !S_ISSOCK(file.st_mode);
+    };
+    return is_file(status_at(place_of(path).path)) || is_file(status_at(path_on_machine));
+  };
+  if (is_in_joined_tree(path)) return has_file();
   std::string nearest = path;  // that the upper layer has
   struct stat upper{};
   while (::lstat(upper_path(nearest).c_str(), &upper) != 0) {
@@ -49,17 +56,23 @@ bool View::has_changed(const std::string& path_on_machine) const {
           : is_unchanged_copy(upper, status_at(this->path_on_machine(nearest)))) {
     return false;
   }
-  if (S_ISLNK(upper.st_mode)) return true;
-  const auto is_file = [](const struct stat& file) {
-    return file.st_ino != 0 && !S_ISDIR(file.st_mode) && !S_ISSOCK(file.st_mode);
-  };
-  return is_file(status_at(place_of(path).path)) || is_file(status_at(path_on_machine));
+  return S_ISLNK(upper.st_mode) || has_file();
+}
+
+bool View::has_empty_copy(const std::string& path) const {
+  const struct stat copy = status_at(place_of(path_in_view(path)).path);
+  return S_ISREG(copy.st_mode) && copy.st_size == 0;
+}
+
+bool View::is_named_cache(const std::string& path_on_machine) const {
+  constexpr auto named = CacheFinder::Scope::named;
+  return CacheFinder(project_, {}, named).contain(path_on_machine) ||
+         current_caches(named).contain(path_in_view(path_on_machine));
 }
 
 std::optional<std::string> View::changed_file(const std::string& path) const {
   const auto is_changed_data = [this](const std::string& each) {
-    return has_changed(each) && !caches_.contain(each) &&
-           !current_caches().contain(path_in_view(each));
+    return has_changed_copy(each) && !is_named_cache(each);
   };
   if (is_changed_data(path)) return path;
   const std::string target = without_links(path);
@@ -67,23 +80,26 @@ std::optional<std::string> View::changed_file(const std::string& path) const {
 }
 
 // A directory that the host has added or removed counts by the files in it.
-std::optional<std::string> View::changed_entry(const std::string& directory) const {
+std::optional<std::string> View::changed_entry(const std::string& directory,
+                                               const PathFilter& counts) const {
   const std::string real = without_links(directory);
   const std::string own = path_in_view(real);
-  if (own.empty() || current_caches().contain(own)) return std::nullopt;
+  if (own.empty()) return std::nullopt;
   const DiskPlace place = place_of(own);
   const struct stat upper = status_at(upper_path(own));
-  const bool is_merged = S_ISDIR(upper.st_mode) && !hides_lower_directory(upper_path(own));
+  const bool is_merged =
+      S_ISDIR(upper.st_mode) && !hides_lower_directory(upper_path(own)) && !is_in_joined_tree(own);
   std::vector<std::filesystem::path> entries = entries_of(is_merged ? upper_path(own) : place.path);
   if (!is_merged) std::ranges::copy(entries_of(real), std::back_inserter(entries));
+  if (entries.empty() || is_named_cache(real)) return std::nullopt;
   std::set<std::string> names;
   for (const std::filesystem::path& entry : entries) names.insert(entry.filename());
   for (const std::string& name : names) {
     const std::string path = std::string(real).append("/").append(name);
-    if (auto changed = changed_file(path)) return changed;
+    if (auto changed = changed_file(path); changed && counts(*changed)) return changed;
     const bool is_directory = S_ISDIR(status_at(place.path + "/" + name).st_mode);
     if (is_directory == S_ISDIR(status_at(path).st_mode)) continue;
-    if (auto changed = changed_entry(path)) return changed;
+    if (auto changed = changed_entry(path, counts)) return changed;
   }
   return std::nullopt;
 }

@@ -4,6 +4,7 @@
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 
 #include <algorithm>
 #include <array>
@@ -16,6 +17,7 @@
 
 #include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/view/image_plan.h"
+#include "bruit/sandbox/linux/view/layer_files.h"
 #include "bruit/sandbox/linux/view/plan_builder.h"
 #include "bruit/sandbox/linux/view/view_names.h"
 
@@ -38,6 +40,15 @@ std::set<std::string> read_mount_points() {
     paths.insert(path);
   }
   return paths;
+}
+
+// An overlay takes a copy of its lower directory's mount without the mounts below. Linux refuses
+// that copy to a user namespace that has inherited those mounts, and refuses this call likewise.
+bool can_overlay_above_mounts(const std::string& directory) {
+  constexpr long open_tree_number = 428;
+  constexpr unsigned as_copy = 1;  // OPEN_TREE_CLONE
+  const long copy = ::syscall(open_tree_number, AT_FDCWD, directory.c_str(), as_copy | O_CLOEXEC);
+  return Descriptor(static_cast<int>(copy)).is_open();
 }
 
 class ViewPlanner : PlanBuilder {
@@ -93,6 +104,39 @@ class ViewPlanner : PlanBuilder {
                                          "/var/cache",   "/var/lib",       "/var/log",
                                          "/var/spool",   "/var/tmp"};
     for (const std::string& path : paths) own_with_parents(path);
+    plan_.has_foreign_directories = !has_own_ids(status_at(files_.project));
+    own_foreign_directories(files_.project);
+  }
+
+  // A project of a supplementary group has that group in all its directories, so the search ends at
+  // the user's own ones. It also leaves out the closed directory above the host's, which is the
+  // store: its growth would change the inodes of new files.
+  void own_foreign_directories(const std::string& directory) {
+    std::vector<std::string> paths;
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry(directory, error); !error && entry != end(entry);
+         entry.increment(error)) {
+      if (std::error_code ignored; !entry->is_symlink(ignored) && entry->is_directory(ignored)) {
+        paths.push_back(entry->path());
+      }
+    }
+    std::ranges::sort(paths);
+    for (const std::string& path : paths) {
+      const struct stat real = status_at(path);
+      const bool is_store = lies_in(host_.directory, path) && (real.st_mode & S_IRWXG) == 0;
+      if (has_own_ids(real) || is_store || path.ends_with("/.git") || is_in_volume(path) ||
+          ::access(path.c_str(), W_OK | X_OK) != 0) {
+        continue;
+      }
+      plan_.has_foreign_directories = true;
+      make(upper_tree + path, real.st_mode | S_IRWXU);
+      own_foreign_directories(path);
+    }
+  }
+
+  bool is_in_volume(const std::string& path) const {
+    return std::ranges::any_of(files_.volumes,
+                               [&](const Volume& each) { return lies_in(path, each.path); });
   }
 
   void own_with_parents(const std::filesystem::path& path) {
@@ -106,7 +150,7 @@ class ViewPlanner : PlanBuilder {
     make(upper_tree + path.string(), real.st_mode | S_IRWXU);
   }
 
-  void make_empty(const std::filesystem::path& path) {
+  void make_parents(const std::filesystem::path& path) {
     std::filesystem::path parent = "/";
     for (const std::filesystem::path& name : path.parent_path().relative_path()) {
       struct stat real{};
@@ -114,6 +158,10 @@ class ViewPlanner : PlanBuilder {
       make(upper_tree + parent.string(), exists ? real.st_mode | S_IRWXU : usual_directory_mode,
            real.st_uid, real.st_gid);
     }
+  }
+
+  void make_empty(const std::filesystem::path& path) {
+    make_parents(path);
     add("cannot create the volume at " + path.string(), [own = upper_tree + path.string()] {
       return make_directory(own.c_str(), usual_directory_mode) && make_opaque(own.c_str());
     });
@@ -172,10 +220,40 @@ class ViewPlanner : PlanBuilder {
                              return lies_in(each.path, path);
                            });
     const auto below = mounts_.lower_bound(path + "/");
-    if (below == mounts_.end() || !lies_in(*below, path)) return place_overlay(path, is_needed);
+    const bool is_in_project = lies_in(path, files_.project);
+    if (below == mounts_.end() || !lies_in(*below, path)) {
+      if (is_in_project && path != files_.project && !mounts_.contains(path)) {
+        plan_.split_trees.insert(path);
+      }
+      return place_overlay(path, is_needed);
+    }
+    if (is_in_project && can_overlay_above_mounts(path)) return place_around_mounts(path);
     std::vector<std::filesystem::path> entries = entries_of(path);
     if (entries.size() > rebuilt_entries_max && !is_needed) return place_read_only(path);
     place_entries(path, std::move(entries));
+  }
+
+  // The inner overlays come first, because Linux warns of a new upper layer within one that is in
+  // use. The outer one then hides them, so each is mounted again. A mounted file becomes a copy.
+  void place_around_mounts(const std::string& directory) {
+    std::vector<std::string> outermost;
+    std::vector<std::pair<HeldDirectory, std::string>> inner;
+    for (const std::string& path : mounts_) {
+      const auto encloses = [&](const std::string& each) { return lies_in(path, each); };
+      const struct stat real = status_at(path);
+      if (path == directory || !lies_in(path, directory) || is_in_volume(path) ||
+          real.st_ino == 0 || std::ranges::any_of(outermost, encloses)) {
+        continue;
+      }
+      outermost.push_back(path);
+      make_parents(path);
+      if (S_ISREG(real.st_mode)) place_file(path, real);
+      if (!S_ISDIR(real.st_mode)) continue;
+      place_directory(path, real);
+      inner.emplace_back(hold(new_root + path), path);
+    }
+    place_overlay(directory, /*is_needed=*/true);
+    for (const auto& [held, path] : inner) bind(held, path);
   }
 
   // Some file systems cannot be a lower layer, such as the FAT of /boot/efi.

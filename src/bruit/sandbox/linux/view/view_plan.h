@@ -2,11 +2,13 @@
 //
 // An ordinary user cannot lay an overlay over a directory that has a mount below it, such as the
 // root. So the new root is a tmpfs. Each largest tree without mounts gets an overlay, and the
-// directories above those trees are rebuilt. Each upper layer lies in that tmpfs at its own path,
-// so one tree has all that the host has written. The child ends with that tree as its working
+// directories above those trees are rebuilt. Where Linux allows it, the project gets one overlay
+// all the same, with those of its mounts on top. Each upper layer lies in that tmpfs at its own
+// path, so one tree has all that the host has written. The child ends with that tree as its working
 // directory.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,6 +21,9 @@ struct ViewPlan {
   std::vector<NamespaceStep> steps;
   // The mount points. Each has an overlay, unless Linux refuses that and it is read-only instead.
   std::vector<std::string> trees;
+  // Those of them that are mounts only because a mount lies beside them in the project.
+  std::set<std::string> split_trees;
+  bool has_foreign_directories = false;  // as in View
   // The regular files with which an upper layer begins, such as those of the project that lie
   // beside a mount.
   std::vector<std::string> copies;

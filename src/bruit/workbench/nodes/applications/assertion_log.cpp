@@ -48,11 +48,11 @@ std::string location_of_assertion(const boost::json::object& fields) {
   return fmt::format("{}:{}", excerpt(file), line->get_int64());
 }
 
-std::string details_of_assertion(const boost::json::object& fields) {
+std::string details_of_assertion(const boost::json::object& fields, const Secrets& secrets) {
   const boost::json::value* const details = fields.if_contains("details");
   const bool is_empty = details == nullptr || details->is_null() ||
                         (details->is_object() && details->get_object().empty());
-  return is_empty ? std::string() : excerpt(maelstrom::json_text(*details));
+  return is_empty ? std::string() : excerpt(secrets.hide(maelstrom::json_text(*details)));
 }
 
 // Python writes NaN and Infinity, which JSON lacks. They occur only in the details.
@@ -78,7 +78,8 @@ std::string with_finite_numbers(std::string_view line) {
 }  // namespace
 
 AssertionLog::AssertionLog(const std::filesystem::path& folder,
-                           const std::vector<std::string>& hosts) {
+                           const std::vector<std::string>& hosts, const Secrets& secrets)
+    : secrets_(secrets) {
   constexpr mode_t for_owner = 0600;  // The sandbox lets every user write it.
   for (const std::string& host : hosts) {
     std::filesystem::create_directories(folder / host);
@@ -160,7 +161,7 @@ bool AssertionLog::take_assertion(std::uint32_t host, const boost::json::object&
   const bool is_true = !has_condition || condition == true;
   const bool is_violated =
       *is_hit && (kind == Kind::unreachable || (kind == Kind::always && !is_true));
-  std::pair key(*kind, excerpt(text_field(fields, "message")));
+  std::pair key(*kind, excerpt(secrets_.hide(text_field(fields, "message"))));
   if (assertions_.size() >= (is_violated ? 2 : 1) * assertions_max && !assertions_.contains(key)) {
     ++uncounted_;
     return true;
@@ -171,7 +172,8 @@ bool AssertionLog::take_assertion(std::uint32_t host, const boost::json::object&
   record.must_be_reached = flag_field(fields, "must_hit").value_or(true);
   record.has_held = record.has_held || (*is_hit && is_true && !is_violated);
   if (is_violated && !record.violation) {
-    record.violation = {host, now, location_of_assertion(fields), details_of_assertion(fields)};
+    record.violation = {host, now, location_of_assertion(fields),
+                        details_of_assertion(fields, secrets_)};
   }
   return true;
 }

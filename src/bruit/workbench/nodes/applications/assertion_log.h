@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "bruit/platform/descriptor.h"
+#include "bruit/workbench/options/secrets.h"
 #include "bruit/workbench/record/application_records.h"
 
 namespace bruit::workbench {
@@ -32,9 +33,10 @@ class AssertionLog {
   static constexpr std::size_t assertions_max = 10'000;
   static constexpr std::size_t line_bytes_max = std::size_t{1} << 20U;
 
-  // Creates the file of each host in a directory of its own below `folder`. Throws
-  // std::system_error.
-  AssertionLog(const std::filesystem::path& folder, const std::vector<std::string>& hosts);
+  // Creates the file of each host in a directory of its own below `folder`. `secrets` outlives
+  // the log. Throws std::system_error.
+  AssertionLog(const std::filesystem::path& folder, const std::vector<std::string>& hosts,
+               const Secrets& secrets);
 
   const std::string& directory_of(std::uint32_t host) const { return files_[host].directory; }
   // Reads what the host has written, and empties its file, which therefore stays small. No process
@@ -64,6 +66,7 @@ class AssertionLog {
   bool take_line(std::uint32_t host, std::string_view line, core::Time now);
   bool take_assertion(std::uint32_t host, const boost::json::object& fields, core::Time now);
 
+  const Secrets& secrets_;
   std::vector<File> files_;
   std::map<std::pair<AssertionRecord::Kind, std::string>, AssertionRecord> assertions_;
   std::uint64_t uncounted_ = 0;

@@ -69,18 +69,21 @@ void ServiceFiles::give_files(sandbox::Sandbox::Host& host) const {
   host.private_files = std::move(files);
 }
 
-// A fault may strike a command under test while it writes to a cache.
-bool ServiceFiles::has_real_caches(std::uint32_t host) const {
-  return host == step_host && !application_.is_command() && !application_.hosts[host].image;
-}
-
 std::string ServiceFiles::describe_missed_change(const sandbox::UnsharedFile& file) const {
-  const ServiceHost& reader = application_.hosts[file.reader];
+  const bool is_read_by_step = file.reader == step_host;
+  const ServiceHost& service = application_.hosts[is_read_by_step ? file.writer : file.reader];
+  const std::string_view role = service.is_job ? "job" : "service";
+  const std::string path = path_for_user(file.path, application_);
+  const std::string event = is_read_by_step
+                                ? fmt::format("A step used {} after the {} {} had changed it", path,
+                                              role, service.service)
+                                : fmt::format("The {} {} used {} after a step had changed it", role,
+                                              service.service, path);
   return fmt::format(
-      "The {0} {1} used {2} after a step had changed it. The steps have private files, so {1} "
-      "would not see that change, and the test was ended.\n  To hand the file to {1}, {3}. The "
-      "volumes of the steps stand in the table [steps].",
-      reader.is_job ? "job" : "service", reader.service, path_for_user(file.path, application_),
+      "{}. Each host has private files, so {} would not see that change, and the test was ended.\n"
+      "  To share the file, {}. The volumes of the steps stand in the table [steps]. If a build "
+      "writes the file, run that build once outside bruit instead.",
+      event, is_read_by_step ? "the step" : service.service,
       advice_on_volume(file.path, application_));
 }
 
@@ -147,20 +150,20 @@ std::string ServiceFiles::describe_cold_caches(const sandbox::Tracer& tracer) co
       if (std::string text = describe_cold_image(host, tracer); !text.empty()) return text;
       continue;
     }
-    if (host == step_host) continue;
     if (!application_.hosts[host].prepare.empty()) continue;  // It may have filled the caches.
     std::vector<std::string> names;
     for (const sandbox::WrittenFile& file : tracer.written_files(host)) {
-      if (file.is_cache) names.push_back(file.name);
+      if (file.is_cache && file.is_new) names.push_back(file.name);
     }
     const bool has_written = names.size() >= cold_cache_files_min;
     if (!has_written) names = tracer.uncompiled_modules(host);
     if (names.size() < cold_cache_files_min) continue;
     return fmt::format(
         "{} {} {} {}, such as {}. Private files are discarded, so every test repeats that work. To "
-        "save the time, run the program once without bruit.",
-        application_.hosts[host].service, has_written ? "wrote" : "compiled", names.size(),
-        has_written ? "files of caches" : "modules", excerpt(names.front()));
+        "save the time, run {} once outside bruit.",
+        host == step_host ? "The steps" : application_.hosts[host].service,
+        has_written ? "wrote" : "compiled", names.size(), has_written ? "cache files" : "modules",
+        excerpt(names.front()), host == step_host ? "their build" : "the program");
   }
   return {};
 }

@@ -82,7 +82,10 @@ void StartOrder::on_check_start(std::uint32_t host, core::Time now) {
 void StartOrder::on_check_output(std::uint32_t host, std::string_view bytes) {
   constexpr std::size_t kept_bytes_max = 4096;
   std::string& output = hosts_[host].check_output.append(bytes);
-  output.erase(0, output.size() - std::min(output.size(), kept_bytes_max));
+  if (output.size() <= kept_bytes_max) return;
+  const std::string_view dropped =
+      std::string_view(output).substr(0, output.size() - kept_bytes_max);
+  output.erase(0, application_.secrets.safe_end_of(dropped));
 }
 
 void StartOrder::on_check_end(std::uint32_t host, const std::optional<std::string>& failure,
@@ -90,18 +93,18 @@ void StartOrder::on_check_end(std::uint32_t host, const std::optional<std::strin
   on_end(host);
   if (!failure) return set_ready(host, now);
   CommandOutput output;
-  for (std::string_view rest = hosts_[host].check_output; !rest.empty();) {
-    output.add_line(take_line(rest));
-  }
+  const std::string written = application_.secrets.hide(hosts_[host].check_output);
+  for (std::string_view rest = written; !rest.empty();) output.add_line(take_line(rest));
   hosts_[host].last_failure = fmt::format("{}. {}", *failure, describe_output(output.quote()));
   hosts_[host].health_due = now + health_check_interval;
 }
 
 std::string StartOrder::describe_health(std::uint32_t host) const {
   const std::string& failure = hosts_[host].last_failure;
-  return fmt::format("Its health check `{}` {}",
-                     fit_to_show(trim(application_.hosts[host].health_check)),
-                     failure.empty() ? "has not ended." : failure);
+  return fmt::format(
+      "Its health check `{}` {}",
+      fit_to_show(application_.secrets.hide(trim(application_.hosts[host].health_check))),
+      failure.empty() ? "has not ended." : failure);
 }
 
 }  // namespace bruit::workbench

@@ -48,7 +48,10 @@ void HostInspector::stop(Time now, std::optional<std::uint32_t> broken) {
 
 std::vector<sandbox::ProcessEntry> HostInspector::processes(std::uint32_t index) const {
   const sandbox::Sandbox* const sandbox = host_.nodes_[index].sandbox();
-  return sandbox != nullptr ? sandbox->processes() : std::vector<sandbox::ProcessEntry>();
+  if (sandbox == nullptr) return {};
+  std::vector<sandbox::ProcessEntry> entries = sandbox->processes();
+  for (auto& each : entries) each.command = secrets_of(host_.options_).hide(each.command);
+  return entries;
 }
 
 void HostInspector::write_core(std::uint32_t index, pid_t real_id, int descriptor) const {

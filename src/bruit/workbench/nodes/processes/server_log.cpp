@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "bruit/basics/excerpt.h"
@@ -9,9 +10,11 @@
 
 namespace bruit::workbench {
 
-ServerLog::ServerLog(const std::filesystem::path& log_folder, std::string node, bool is_printed,
+ServerLog::ServerLog(const std::filesystem::path& log_folder, std::string node,
+                     const Secrets& secrets, bool is_printed,
                      std::function<void(std::string_view, LogNote)> on_line)
     : node_(std::move(node)),
+      secrets_(secrets),
       is_printed_(is_printed),
       on_line_(std::move(on_line)),
       file_(log_folder / (node_ + ".server.log")) {}
@@ -21,7 +24,13 @@ void ServerLog::write(std::string_view bytes) {
   for (const char byte : bytes) {
     if (byte != '\n') begun_line_ += byte;
     if (byte == '\n' && begun_line_.empty()) file_.write_line({});
-    if (byte == '\n' || begun_line_.size() == line_size_max) end_line();
+    if (byte == '\n') end_line();
+    if (begun_line_.size() < line_size_max) continue;
+    const std::size_t end = std::max<std::size_t>(secrets_.safe_end_of(begun_line_), 1);
+    std::string rest = begun_line_.substr(end);
+    begun_line_.resize(end);
+    end_line();
+    begun_line_ = std::move(rest);
   }
   file_.flush();
 }
@@ -37,6 +46,7 @@ void ServerLog::note(std::string_view what, LogNote kind) {
 void ServerLog::end_line() {
   constexpr std::size_t lines_kept = 12;
   if (begun_line_.empty()) return;
+  if (!secrets_.empty()) begun_line_ = secrets_.hide(begun_line_);
   file_.write_line(begun_line_);
   on_line_(begun_line_, note_);
   if (is_printed_) say("{} server: {}\n", node_, begun_line_);
@@ -56,7 +66,7 @@ std::string ServerLog::last_words() const {
   std::string text = fmt::format("\n  the log of the server of {} ends with:", node_);
   if (!cause_.empty()) text += "\n    " + excerpt(cause_) + "\n    ...";
   for (const std::string& line : last_lines_) text += "\n    " + excerpt(line);
-  return begun_line_.empty() ? text : text + "\n    " + excerpt(begun_line_);
+  return begun_line_.empty() ? text : text + "\n    " + excerpt(secrets_.hide(begun_line_));
 }
 
 }  // namespace bruit::workbench

@@ -9,15 +9,17 @@
 
 #include "bruit/workbench/network/log_source.h"
 #include "bruit/workbench/nodes/processes/node_log.h"
+#include "bruit/workbench/options/secrets.h"
 
 namespace bruit::workbench {
 
 class ServerLog {
  public:
   // Writes `log_folder`/<node>.server.log, and also prints each line if `is_printed`. `on_line`
-  // gets each line that is not empty. Throws std::system_error.
-  ServerLog(const std::filesystem::path& log_folder, std::string node, bool is_printed,
-            std::function<void(std::string_view, LogNote)> on_line);
+  // gets each line that is not empty. All three get the lines without `secrets`, which outlives the
+  // log. Throws std::system_error.
+  ServerLog(const std::filesystem::path& log_folder, std::string node, const Secrets& secrets,
+            bool is_printed, std::function<void(std::string_view, LogNote)> on_line);
   ~ServerLog() { end_line(); }
   ServerLog(const ServerLog&) = delete;
   ServerLog& operator=(const ServerLog&) = delete;
@@ -32,6 +34,7 @@ class ServerLog {
 
  private:
   std::string node_;
+  const Secrets& secrets_;
   bool is_printed_;
   std::function<void(std::string_view, LogNote)> on_line_;
   NodeLog file_;

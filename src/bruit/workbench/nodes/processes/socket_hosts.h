@@ -57,7 +57,7 @@ class SocketHosts {
   Random random_;
   TrafficLog traffic_;
   LinkEffects effects_;
-  SegmentFaults segments_{effects_, subnet_};
+  SegmentFaults segments_{effects_, subnet_, secrets_of(options_)};
   std::optional<std::string> why_paths_vary_;
   // When each slow link has transmitted what was sent so far.
   std::map<std::pair<std::uint32_t, std::uint32_t>, Time> busy_until_;

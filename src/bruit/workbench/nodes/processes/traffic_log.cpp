@@ -12,6 +12,7 @@
 #include "bruit/checkers/history/store.h"
 #include "bruit/core/fnv.h"
 #include "bruit/core/mix.h"
+#include "bruit/workbench/options/application.h"
 
 namespace bruit::workbench {
 namespace {
@@ -78,10 +79,13 @@ PacketRecord TrafficLog::record_of(const WirePacket& packet, Time now) {
                       .offset = packet.offset,
                       .is_lost = packet.is_lost,
                       .order = packet.order};
-  labels_.add_label(packet, record);
+  WirePacket named = packet;
+  const std::optional<std::string> blanked = secrets_of(options_).blank(packet.bytes);
+  if (blanked) named.bytes = *blanked;
+  labels_.add_label(named, record);
   if (options_.environment.keeps_payloads)
     record.describe_payload(packet.bytes, packet.bytes.size());
-  record.words = labels_.words_of(packet, record.label);
+  record.words = labels_.words_of(named, record.label);
   return record;
 }
 

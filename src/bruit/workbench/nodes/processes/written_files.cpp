@@ -1,9 +1,14 @@
 #include "bruit/workbench/nodes/processes/written_files.h"
 
+#include <fcntl.h>
+#include <sys/mman.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <fstream>
 #include <string>
+
+#include "bruit/platform/descriptor.h"
 
 namespace bruit::workbench {
 namespace {
@@ -18,6 +23,33 @@ std::filesystem::path place_of_kept_file(const std::string& name) {
   return top + name.substr(slash);
 }
 
+// The header of ELF has the type ET_CORE at byte 16, in the byte order of the processor.
+bool is_core_file(const std::filesystem::path& path) {
+  using namespace std::string_view_literals;
+  constexpr std::size_t type_offset = 16;
+  std::string head(type_offset + 2, '\0');
+  std::ifstream(path, std::ios::binary).read(head.data(), std::ssize(head));
+  return head.starts_with("\177ELF") && head.substr(type_offset) == "\4\0"sv;
+}
+
+// A new file takes the place of the old one, which may be a hard link to a real file.
+void blank_secrets_in(const std::filesystem::directory_entry& file, const Secrets& secrets) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  const std::size_t size = file.file_size(error);
+  const platform::Descriptor input(::open(file.path().c_str(), O_RDONLY | O_CLOEXEC));
+  void* const bytes = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE, input.get(), 0);
+  if (bytes == MAP_FAILED) return;
+  const auto blanked = secrets.blank({static_cast<const char*>(bytes), size});
+  ::munmap(bytes, size);
+  if (!blanked) return;
+  const fs::perms mode = file.status(error).permissions();
+  fs::permissions(file.path().parent_path(), fs::perms::owner_write, fs::perm_options::add, error);
+  if (!fs::remove(file, error)) return;
+  std::ofstream(file.path(), std::ios::binary) << *blanked;
+  fs::permissions(file, mode, error);
+}
+
 }  // namespace
 
 void keep_written_files(std::vector<sandbox::WrittenFile> files, const std::filesystem::path& top) {
@@ -25,9 +57,10 @@ void keep_written_files(std::vector<sandbox::WrittenFile> files, const std::file
   std::uint64_t bytes = 0;
   for (const sandbox::WrittenFile& file : files) {
     if (file.is_cache) continue;
-    if (file.is_new) bytes += file.size;
+    const bool is_wanted = file.is_new && !is_core_file(file.source);
+    if (is_wanted) bytes += file.size;
     std::error_code ignored;
-    if (file.is_new && bytes <= kept_bytes_max) {
+    if (is_wanted && bytes <= kept_bytes_max) {
       const std::filesystem::path copy = top / place_of_kept_file(file.name);
       std::filesystem::create_directories(copy.parent_path(), ignored);
       std::filesystem::copy_file(file.source, copy, ignored);
@@ -35,6 +68,26 @@ void keep_written_files(std::vector<sandbox::WrittenFile> files, const std::file
       std::filesystem::create_directories(top, ignored);
       std::ofstream(top / (file.is_new ? "omitted.txt" : "changed.txt"), std::ios::app)
           << file.name << '\n';
+    }
+  }
+}
+
+void remove_secrets_below(const std::filesystem::path& top, const Secrets& secrets) {
+  namespace fs = std::filesystem;
+  std::vector<fs::directory_entry> files;
+  std::error_code error;
+  std::error_code ignored;
+  for (fs::recursive_directory_iterator entry(top, fs::directory_options::skip_permission_denied,
+                                              error);
+       !error && entry != end(entry); entry.increment(error)) {
+    if (!entry->is_symlink(ignored) && entry->is_regular_file(ignored)) files.push_back(*entry);
+  }
+  for (const fs::directory_entry& file : files) {
+    if (is_core_file(file) && fs::remove(file, ignored)) {
+      std::ofstream(top / "omitted.txt", std::ios::app)
+          << file.path().lexically_relative(top).string() << '\n';
+    } else if (!secrets.empty()) {
+      blank_secrets_in(file, secrets);
     }
   }
 }

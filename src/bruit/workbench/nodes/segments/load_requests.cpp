@@ -62,7 +62,8 @@ void LoadRequests::take_requests(Connection& connection, const sandbox::WirePack
     if (requests_.size() == requests_max) continue;
     const std::optional<HttpMessage> reply = std::exchange(latest_reply_, std::nullopt);
     const LoadRequest record{
-        .label = label_of_http_request(request->method, request->target),
+        .label = label_of_http_request(request->method,
+                                       secrets_.blank(request->target).value_or(request->target)),
         .connection = packet.connection,
         .order = packet.order,
         .sent = packet.sent,

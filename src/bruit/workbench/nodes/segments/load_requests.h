@@ -7,10 +7,12 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "bruit/sandbox/virtual_network.h"
 #include "bruit/workbench/nodes/segments/http_reader.h"
+#include "bruit/workbench/options/secrets.h"
 #include "bruit/workbench/record/packet_records.h"
 
 namespace bruit::workbench {
@@ -27,6 +29,9 @@ struct WholeRequest {
 class LoadRequests {
  public:
   static constexpr std::size_t requests_max = 50'000;
+
+  // No label has one of the secrets.
+  explicit LoadRequests(Secrets secrets) : secrets_(std::move(secrets)) {}
 
   // For each segment of a connection that the load has opened.
   void on_send(const sandbox::WirePacket& packet);
@@ -49,6 +54,7 @@ class LoadRequests {
   void take_requests(Connection& connection, const sandbox::WirePacket& packet);
   void take_replies(Connection& connection, const sandbox::WirePacket& packet);
 
+  Secrets secrets_;
   std::map<std::uint64_t, Connection> connections_;
   std::vector<LoadRequest> requests_;
   std::map<std::size_t, WholeRequest> open_;

@@ -21,6 +21,10 @@ constexpr std::string_view refusal_reply =
     "\r\n"
     R"({"error":"service unavailable"})";
 
+bool is_of_step_connection(const sandbox::WirePacket& packet) {
+  return (packet.is_from_server ? packet.to : packet.from) == step_host;
+}
+
 }  // namespace
 
 std::vector<std::size_t> cuts_of_segment(std::string_view bytes) {
@@ -134,8 +138,8 @@ void SegmentFaults::strike(const sandbox::WirePacket& packet, sandbox::SendPlan&
 }
 
 void SegmentFaults::follow_load(const sandbox::WirePacket& packet) {
-  const bool is_of_steps = (packet.is_from_server ? packet.to : packet.from) == step_host;
-  if (phase_ != Phase::load || !is_of_steps || is_race_acting_ || (race_ && race_->owns(packet))) {
+  if (phase_ != Phase::load || !is_of_step_connection(packet) || is_race_acting_ ||
+      (race_ && race_->owns(packet))) {
     return;
   }
   requests_.on_send(packet);
@@ -166,6 +170,8 @@ void SegmentFaults::follow_rest(const sandbox::WirePacket& packet, Duration idle
 
 sandbox::SendPlan SegmentFaults::on_send(const sandbox::WirePacket& packet, Duration idle) {
   sandbox::SendPlan plan;
+  if (relay_ && is_of_step_connection(packet)) relay_->on_send(packet, plan);
+  if (packet.kind == sandbox::WirePacket::Kind::reset) return plan;
   if (race_) race_->on_send(packet, plan);
   if (refusal_ && refusal_->takes(packet)) plan.is_swallowed = true;
   if (plan.is_swallowed) return plan;
@@ -182,14 +188,15 @@ sandbox::SendPlan SegmentFaults::on_send(const sandbox::WirePacket& packet, Dura
 
 void SegmentFaults::on_arrival(const sandbox::WirePacket& packet, Time now) {
   if (race_) race_->on_arrival(packet, now);
+  if (relay_) relay_->on_arrival(packet, now);
 }
 
 Time SegmentFaults::act(sandbox::Segments& network, Time now) {
   if (std::exchange(must_release_, false)) network.release();
   if (refusal_) refusal_->act(network);
-  if (!race_) return Time::max();
+  Time due = relay_ ? relay_->act(network, now) : Time::max();
   is_race_acting_ = true;
-  const Time due = race_->act(network, now);
+  if (race_) due = std::min(due, race_->act(network, now));
   is_race_acting_ = false;
   return due;
 }

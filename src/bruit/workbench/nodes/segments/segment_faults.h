@@ -10,6 +10,7 @@
 #include "bruit/sandbox/virtual_network.h"
 #include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/nodes/segments/request_race.h"
+#include "bruit/workbench/nodes/segments/request_relay.h"
 
 namespace bruit::workbench {
 
@@ -20,8 +21,9 @@ std::vector<std::size_t> cuts_of_segment(std::string_view bytes);
 class SegmentFaults {
  public:
   // `effects` outlives the object.
-  explicit SegmentFaults(LinkEffects& effects, const sandbox::Subnet& subnet = {})
-      : effects_(effects), subnet_(subnet) {}
+  explicit SegmentFaults(LinkEffects& effects, const sandbox::Subnet& subnet = {},
+                         Secrets secrets = {})
+      : effects_(effects), subnet_(subnet), requests_(std::move(secrets)) {}
   SegmentFaults(const SegmentFaults&) = delete;
   SegmentFaults& operator=(const SegmentFaults&) = delete;
 
@@ -36,8 +38,14 @@ class SegmentFaults {
   // leaves the run as it is, and only waits for it. So a rehearsal of the test can find it.
   const std::optional<WholeRequest>& next_request() const { return next_request_; }
   void set_next_request(std::optional<WholeRequest> request) { next_request_ = std::move(request); }
-  // Whether the load waits for a race. That time is bruit's own, and must not make it time out.
-  bool holds_load() const { return race_ && !race_->is_over(); }
+  // Whether a step waits for a race or for the relay. That time is bruit's own, and must not make
+  // the step time out.
+  bool holds_load() const { return relay_ ? relay_->holds_client() : race_ && !race_->is_over(); }
+
+  // An attempt of the check begins. The argument is that of RequestRelay.
+  void begin_check(const std::optional<ServerErrors>& usual) { relay_.emplace(usual); }
+  // Those of its latest attempt.
+  ServerErrors check_errors() const { return relay_ ? relay_->errors() : ServerErrors(); }
 
   // What the host of an application's steps is doing.
   enum class Phase : std::uint8_t { other, load, rest };
@@ -84,6 +92,7 @@ class SegmentFaults {
   std::optional<WholeRequest> next_request_;
   std::optional<std::size_t> awaited_request_;  // its position in `requests_`
   std::optional<Interception> refusal_;
+  std::optional<RequestRelay> relay_;
   SegmentObservations seen_;
 };
 
