@@ -329,6 +329,13 @@ class Handover(RealCase):
             self.assertIn("conf/old", self.run_with("exec 3< conf/old; sleep 4; read line <&3", "echo 1 >> conf/old",
                                                     is_service_first, status=2)["unshared-file"])
 
+    def test_a_host_may_read_its_own_file_until_the_other_side_gives_it_other_contents(self):
+        for own, other, status in ((": >", "echo error >>", 2), ("echo 1 >", "echo 2 >", 2), ("echo 1 >", "echo 1 >", 0)):
+            for is_service_first in True, False:
+                with self.subTest(own=own, other=other, is_service_first=is_service_first):
+                    self.run_with(f"{own} conf/new; sleep 4; cat conf/new", f"{other} conf/new", is_service_first, status)
+        self.run_with("echo 1 > conf/new", "echo 2 > conf/new; cat conf/new", is_service_first=True)
+
     def test_a_listing_counts_only_for_a_service(self):
         for change, use in ("echo 1 > conf/new", "ls conf"), ("mkdir conf/sub; touch conf/sub/new", "cat conf/sub/*"):
             with self.subTest(use):
@@ -346,6 +353,7 @@ class Handover(RealCase):
             for is_service_first in True, False:
                 with self.subTest(both=both, is_service_first=is_service_first):
                     self.run_with(both, both, is_service_first)
+                    self.assertNotIn("cannot see", (self.directory / "store/latest/results.json").read_text())
 
     def test_a_check_does_not_query_an_old_database(self):
         with contextlib.closing(sqlite3.connect(self.directory / "conf/shop.db")) as database:

@@ -11,18 +11,27 @@ namespace bruit::sandbox {
 
 // A file that differs although its host has never written it is one that `prepare` has left.
 std::optional<UnsharedFile> MissedChanges::change_missed_by(const Machine& machine,
-                                                            const std::string& path) const {
+                                                            const std::string& path,
+                                                            Reading reading) const {
   const std::uint32_t host = machine.host->index;
   const auto users = users_.find(path);
   const bool has_written = users != users_.end() && users->second.writers.contains(host);
   if (has_written && users->second.renamed.contains(host)) return users->second.renamed.at(host);
-  if (has_written && users->second.owners.contains(host)) return std::nullopt;
-  if (std::ranges::contains(files_of_etc, path)) return std::nullopt;
+  const bool is_owner = has_written && users->second.owners.contains(host);
+  if (machine.view == nullptr || (is_owner && reading == Reading::executing) ||
+      std::ranges::contains(files_of_etc, path)) {
+    return std::nullopt;
+  }
+  const auto is_outdated_by = [&](std::uint32_t other, std::size_t hash) {
+    const auto& earlier = users->second.owners.at(host);
+    return hash != 0 && !(earlier.contains(other) && earlier.at(other) == hash) &&
+           hash != machine.view->hash_of_copy(path);
+  };
   for (const auto& [other, view] : machine.neighbourhood.views) {
     if (!are_opposed(host, other) || !view.may_have_changes()) continue;
     const std::optional<std::string> changed = view.changed_file(path);
-    if (!changed) continue;
-    if (!has_written && machine.view != nullptr && machine.view->has_changed_copy(path)) break;
+    if (!changed || (is_owner && !is_outdated_by(other, view.hash_of_copy(path)))) continue;
+    if (!has_written && machine.view->has_changed_copy(path)) break;
     return UnsharedFile{*changed, other, host};
   }
   return std::nullopt;
@@ -39,11 +48,11 @@ void MissedChanges::expect_reads(const Machine& machine, const std::string& path
   if (users.readers.insert(machine.host->index).second) note_contest(machine, path, users.writers);
 }
 
-void MissedChanges::on_read(const Machine& machine, const std::string& path, bool may_create) {
+void MissedChanges::on_read(const Machine& machine, const std::string& path, Reading reading) {
   if (first_ || !step_host_) return;
   expect_reads(machine, path);
-  first_ = change_missed_by(machine, path);
-  if (!first_ || !may_create || ::access(path.c_str(), F_OK) == 0) return;
+  first_ = change_missed_by(machine, path, reading);
+  if (!first_ || reading != Reading::creating || ::access(path.c_str(), F_OK) == 0) return;
   if (machine.neighbourhood.views.at(first_->writer).has_empty_copy(first_->path)) first_.reset();
 }
 
@@ -86,17 +95,20 @@ void MissedChanges::on_replacement(const Machine& machine, const std::string& pa
                                    bool is_removal) {
   on_change(machine, path);
   Users& users = users_[path];
-  users.renamed.erase(machine.host->index);
-  if (is_removal) {
-    users.owners.erase(machine.host->index);
-  } else {
-    users.owners.insert(machine.host->index);
+  const std::uint32_t host = machine.host->index;
+  users.renamed.erase(host);
+  users.owners.erase(host);
+  if (is_removal) return;
+  auto& hashes = users.owners[host];
+  for (const auto& [other, view] : machine.neighbourhood.views) {
+    if (!are_opposed(host, other)) continue;
+    if (const std::size_t hash = view.hash_of_copy(path); hash != 0) hashes[other] = hash;
   }
 }
 
 void MissedChanges::on_rename(const Machine& machine, const std::string& from,
                               const std::string& to) {
-  const std::optional<UnsharedFile> missed = change_missed_by(machine, from);
+  const std::optional<UnsharedFile> missed = change_missed_by(machine, from, Reading::plain);
   on_replacement(machine, from, /*is_removal=*/true);
   on_replacement(machine, to, /*is_removal=*/false);
   if (missed) users_[to].renamed.emplace(machine.host->index, *missed);

@@ -72,8 +72,8 @@ void OutsideLog::on_call(const Machine& machine, const Thread& thread) {
     const std::initializer_list<std::pair<std::string_view, Rule>> table{
         {"stat lstat access readlink", {Form::path, examine}},
         {"newfstatat statx faccessat faccessat2 readlinkat", {Form::path, examine, 1, true}},
-        {"execve", {Form::path, read}},
-        {"execveat", {Form::path, read, 1, true}},
+        {"execve", {Form::path, execute}},
+        {"execveat", {Form::path, execute, 1, true}},
         {"truncate", {Form::path, change}},
         {"link symlink", {Form::path, replace, 1}},
         {"symlinkat", {Form::path, replace, 2, true}},
@@ -140,11 +140,12 @@ void OutsideLog::on_open(const Machine& machine, const Thread& thread) {
   if (has(O_CREAT | O_EXCL) && !is_new) return note(machine, path, Access::examine);
   const bool may_read = (call.flags & O_ACCMODE) != O_WRONLY;
   const bool is_for_output = !may_read || has(O_APPEND) || has(O_EXCL);
+  if (may_read) missed_changes_.expect_reads(machine, path);
   if (has(O_TRUNC) || (is_new && is_for_output)) return note(machine, path, Access::replace);
   // A new file does not become the host's own here. SQLite opens a database that way, and would
   // create an empty one in place of the one that another host has filled.
-  if (may_read) missed_changes_.expect_reads(machine, path);
-  if (!is_for_output) missed_changes_.on_read(machine, path, /*may_create=*/has(O_CREAT));
+  using enum MissedChanges::Reading;
+  if (!is_for_output) missed_changes_.on_read(machine, path, has(O_CREAT) ? creating : plain);
   if (may_read && !is_new) record(machine, path, Access::read);
   if (!is_new && (call.flags & O_ACCMODE) == O_RDONLY) return;
   missed_changes_.on_change(machine, path);
@@ -179,6 +180,10 @@ bool OutsideLog::note_user(const Machine& machine, const std::string& path, Acce
 
 void OutsideLog::note(const Machine& machine, const std::string& path, Access access) {
   if (path.empty()) return;
+  if (access == Access::execute) {
+    missed_changes_.on_read(machine, path, MissedChanges::Reading::executing);
+    return record(machine, path, Access::read);
+  }
   if (access == Access::read) missed_changes_.on_read(machine, path);
   if (access == Access::change) missed_changes_.on_change(machine, path);
   if (access == Access::replace || access == Access::remove) {
@@ -268,7 +273,10 @@ std::vector<UnsharedFile> OutsideLog::unshared_files() const {
     const std::set<std::uint32_t> readers = readers_of(path, users);
     for (const std::uint32_t writer : users.copy_writers) {
       for (const std::uint32_t reader : readers) {
-        if (reader != writer) files.push_back({path, writer, reader});
+        // `missed_changes_` has already judged a file that a step and a service both write.
+        const bool is_judged =
+            missed_changes_.are_opposed(reader, writer) && users.copy_writers.contains(reader);
+        if (reader != writer && !is_judged) files.push_back({path, writer, reader});
       }
     }
   }

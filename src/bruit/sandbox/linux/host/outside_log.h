@@ -36,6 +36,7 @@ class OutsideLog {
   enum class Access : std::uint8_t {
     examine,  // as by stat()
     read,
+    execute,
     list,
     change,
     replace,  // It creates the file, or discards its contents.

@@ -16,6 +16,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "bruit/sandbox/linux/host/caches.h"
@@ -98,11 +99,13 @@ class View {
   // Each directory comes before its entries, and the order is the same in every run.
   std::vector<Change> changes() const;
 
-  // The next five compare the view with the machine's files. The first is cheap, and the others
+  // The next six compare the view with the machine's files. The first is cheap, and the others
   // find nothing while it is false. Their paths are those of the machine.
   bool may_have_changes() const;
   bool has_changed_copy(const std::string& path) const;
   bool has_empty_copy(const std::string& path) const;
+  // Of the contents of that copy. It is zero unless the copy is a regular file that has changed.
+  std::size_t hash_of_copy(const std::string& path) const;
   // These two follow links, ignore the named caches, and return the path of the file that differs.
   std::optional<std::string> changed_file(const std::string& path) const;
   using PathFilter = std::function<bool(const std::string&)>;
@@ -156,6 +159,11 @@ class View {
   mutable std::vector<std::string> joined_trees_;  // Nothing of the machine's is left in them.
   // The inodes of the upper layer that bruit has filled from files of the machine.
   mutable std::set<FileId> copied_inodes_;
+  struct HashedFile {
+    std::tuple<FileId, off_t, FileTime> version{};  // with its size and its time of modification
+    std::size_t hash = 0;
+  };
+  mutable std::map<std::string, HashedFile> hashes_;
 };
 
 }  // namespace bruit::sandbox

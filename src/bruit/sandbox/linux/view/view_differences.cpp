@@ -4,6 +4,8 @@
 // never taken for the host's change.
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
+#include <sstream>
 
 #include "bruit/sandbox/linux/view/layer_files.h"
 #include "bruit/sandbox/linux/view/view.h"
@@ -62,6 +64,20 @@ bool View::has_changed_copy(const std::string& path_on_machine) const {
 bool View::has_empty_copy(const std::string& path) const {
   const struct stat copy = status_at(place_of(path_in_view(path)).path);
   return S_ISREG(copy.st_mode) && copy.st_size == 0;
+}
+
+std::size_t View::hash_of_copy(const std::string& path) const {
+  if (!may_have_changes() || !has_changed_copy(path)) return 0;
+  const DiskPlace place = place_of(path_in_view(path));
+  const struct stat copy = status_at(place.path);
+  if (!S_ISREG(copy.st_mode)) return 0;
+  const std::tuple version(id_of(copy), copy.st_size, modification_of(copy));
+  HashedFile& known = hashes_[path];
+  if (known.version == version) return known.hash;
+  std::ostringstream contents;
+  contents << std::ifstream(place.path, std::ios::binary).rdbuf();
+  known = {version, std::hash<std::string_view>()(contents.view()) | 1U};
+  return known.hash;
 }
 
 bool View::is_named_cache(const std::string& path_on_machine) const {
