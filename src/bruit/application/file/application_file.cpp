@@ -233,7 +233,8 @@ void refuse_hidden_status(std::string_view check) {
   throw std::invalid_argument(fmt::format(
       "`check` has a pipe that ends in `{0}`, so it would pass although the command before that "
       "pipe fails. Remove `| {0}`: bruit keeps the whole output in node-logs/test.server.log "
-      "anyway. If that command may fail, add `|| true` after the pipeline",
+      "anyway. If you need the pipe, write bash -o pipefail -c '...', or add `|| true` if the "
+      "command may fail",
       *filter));
 }
 

@@ -192,9 +192,11 @@ TEST(FailedTests, DifferInTheGroupsAndTheEntriesThatOnlySomeRunnersPrint) {
   }
 }
 
-TEST(FailedTests, TheLinesOfARecipeDifferWhateverTheyPrint) {
+TEST(FailedTests, TheLinesOfARecipeOrOfAScriptOfNodeDifferWhateverTheyPrint) {
   for (const char* const text :
-       {"make: *** [Makefile:{}: check] Error 22", "error: Recipe `check` failed on line {} with 1",
+       {"node:assert:125\n  throw new AssertionError(obj);\n  ^\nAssertionError: no\n  at "
+        "/c.mjs:{}:8",
+        "make: *** [Makefile:{}: check] Error 22", "error: Recipe `check` failed on line {} with 1",
         "--- FAIL: TestA\nmake[1]: *** [Makefile:{}: a] Error 1\nmake: *** [Makefile:9: b] Error "
         "2"}) {
     const auto identity = [&](int line) {

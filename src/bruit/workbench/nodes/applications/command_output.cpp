@@ -35,6 +35,14 @@ bool names_line_of_recipe(std::string_view line) {
          (line.starts_with("error: ") && line.contains("` failed on line "));
 }
 
+// "at main (file:///work/check.mjs:3:8)" gives "check.mjs:3:8)". It is empty for any other line,
+// and for a frame of Node.js itself or of a library.
+std::string_view place_in_frame(std::string_view line) {
+  const bool is_own =
+      line.starts_with("at ") && !line.contains("node:") && !line.contains("node_modules");
+  return is_own ? line.substr(line.find_last_of("/( ") + 1) : "";
+}
+
 // A ruler, or the marks below a line of code or of a difference.
 bool is_decoration(std::string_view line) {
   return line.find_first_not_of(" -=_~^?*") == std::string_view::npos;
@@ -129,7 +137,7 @@ std::string CommandOutput::context(bool is_unplaced) const {
     if (names_line_of_recipe(line)) {
       signs.insert(line);
     } else if (is_unplaced) {
-      signs.insert(shape_of_message(line));
+      signs.insert(shape_of_message(line).append(place_in_frame(line)));
     }
   }
   // The message already stands for an output of one line.
@@ -142,7 +150,11 @@ FailureOrigin CommandOutput::origin() const {
   const std::vector tests = tests_.failures();
   FailureOrigin origin{.source = is_of_service_ ? fatal_source_ : source_.text()};
   if (!tests.empty() && !tests.front().origin.test.empty()) origin = tests.front().origin;
-  origin.context = context(/*is_unplaced=*/origin.test.empty() && origin.source.empty());
+  // Above a failed assertion, Node.js quotes its own code.
+  const auto is_in_node = [](const std::string& line) { return line.starts_with("node:"); };
+  const bool has_own_code =
+      !origin.source.empty() && std::ranges::none_of(context_lines_, is_in_node);
+  origin.context = context(/*is_unplaced=*/origin.test.empty() && !has_own_code);
   return origin;
 }
 

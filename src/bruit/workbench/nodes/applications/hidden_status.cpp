@@ -34,7 +34,8 @@ void add_simple_commands(std::string_view script, std::vector<SimpleCommand>& co
   }
 }
 
-// sed and awk fail only if their program says so, and sort only if it checks an order.
+// These filters also accept an empty input. sed, awk and jq fail only if their program says so, and
+// sort and the compressors only with an option.
 bool always_succeeds(std::string_view name, ShellWords arguments) {
   constexpr std::array filters{"tee",  "tail", "head", "cat",    "cut",    "tr",   "uniq",
                                "wc",   "nl",   "tac",  "fold",   "column", "ts",   "sponge",
@@ -43,10 +44,16 @@ bool always_succeeds(std::string_view name, ShellWords arguments) {
   const auto quits_with_status = [](char command, char next) {
     return (command == 'q' || command == 'Q') && (next == ' ' || (next >= '0' && next <= '9'));
   };
-  if (name == "sort") {
-    return !any_argument([](std::string_view each) {
-      return each.starts_with('-') && each.find_first_of("cC") < each.size();
+  const auto has_option = [&](const char* letters) {
+    return any_argument([&](std::string_view each) {
+      return each.starts_with('-') && each.find_first_of(letters) < each.size();
     });
+  };
+  if (name == "sort") return !has_option("cC");
+  if (name == "gzip" || name == "xz" || name == "zstd") return !has_option("dt");
+  if (name == "jq") {
+    return !has_option("ef") &&
+           !any_argument([](std::string_view each) { return each.contains("error"); });
   }
   if (name != "sed" && name != "awk") return std::ranges::contains(filters, name);
   return !any_argument([&](std::string_view each) {
@@ -95,14 +102,17 @@ bool has_unused_status(std::span<const SimpleCommand> rest) {
   return false;
 }
 
-// Another tee to the same file does not read it.
+// Another tee to the same file does not read it, and neither does a message.
 bool is_output_used(std::span<const SimpleCommand> later, const std::vector<std::string>& files) {
+  constexpr std::array writers{"tee", "echo", "printf"};
   return std::ranges::any_of(later, [&](const SimpleCommand& command) {
-    return !command.words.empty() && command.words.front() != "tee" &&
-           std::ranges::any_of(command.words, [&](std::string_view word) {
-             return word.contains("PIPESTATUS") ||
-                    std::ranges::any_of(files, [&](auto& file) { return names_file(word, file); });
-           });
+    const bool only_writes =
+        !command.words.empty() && std::ranges::contains(writers, command.words.front());
+    return std::ranges::any_of(command.words, [&](std::string_view word) {
+      if (only_writes && !word.contains("$(")) return false;
+      return word.contains("PIPESTATUS") ||
+             std::ranges::any_of(files, [&](auto& file) { return names_file(word, file); });
+    });
   });
 }
 
