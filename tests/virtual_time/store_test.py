@@ -67,6 +67,7 @@ class OwnOutput(ProjectCase):
 
     def assert_no_trace_of_the_token(self, *runs):
         self.assertEqual([run.said for run in runs if "madeup" in run.said + str(run.results)], [])
+        self.assertEqual(list(self.directory.rglob("*madeup*")), [])
         self.assertEqual([path for path in self.directory.rglob("*") if path.is_file() and path.name != ".env"
                           and any(b"madeup" in content for content in contents_of(path))], [])
 
@@ -87,7 +88,7 @@ for url in f"http://{token}/", f"http://api/{token}":
     try: urllib.request.urlopen(url)
     except OSError: pass
 raise ValueError(token)""")
-        self.write_with_token({"api": {"command": "echo $TOKEN | tee log $BRUIT_DIR/log both/log; "
+        self.write_with_token({"api": {"command": "echo $TOKEN | tee log-$TOKEN $BRUIT_DIR/$TOKEN both/log; sync; "
                                                   f"exec {PYTHON} -m http.server 80", "volumes": ["both:./both"]}},
                               steps={"volumes": ["both:./both"]}, check=check)
         runs = [self.run_application("--junit", "junit.xml", "--log-stderr", status=1),

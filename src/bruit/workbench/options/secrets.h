@@ -16,7 +16,9 @@ class Secrets {
   // A shorter value, such as "true" or a port, would also replace much that is not secret.
   static constexpr std::size_t size_min = 8;
 
-  // It also hides each line of the value, and the forms that it has in JSON and in a URL.
+  // These parts of the value are hidden too: each line, the password of a URL, and the beginning
+  // and the end where a test runner has shortened it. Any sign in it may be escaped, as in a URL,
+  // in JSON or in HTML.
   void add(std::string_view variable, std::string_view value);
   bool empty() const { return variables_.empty(); }
 
@@ -25,8 +27,9 @@ class Secrets {
   // Replaces each byte of a value by *, which keeps the layout of a packet or a file. Returns
   // nothing if the bytes have no value.
   std::optional<std::string> blank(std::string_view bytes) const;
-  // Where `text`, whose rest is still to come, can be cut without cutting a value.
-  std::size_t safe_end_of(std::string_view text) const;
+  // The last position up to `limit` at which `text` can be cut without cutting a value. The text
+  // may end within one.
+  std::size_t safe_cut_of(std::string_view text, std::size_t limit) const;
 
  private:
   struct Occurrence {

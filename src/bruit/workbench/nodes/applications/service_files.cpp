@@ -19,7 +19,8 @@ constexpr std::size_t cold_cache_files_min = 20;
 
 std::string path_for_user(const std::filesystem::path& path, const Application& application) {
   const std::filesystem::path relative = path.lexically_relative(application.directory);
-  return fit_to_show((relative.empty() || *relative.begin() == ".." ? path : relative).string());
+  return fit_to_show(application.secrets.hide(
+      (relative.empty() || *relative.begin() == ".." ? path : relative).string()));
 }
 
 std::set<std::string> shared_volumes_of(const Application& application) {
@@ -81,8 +82,9 @@ std::string ServiceFiles::describe_missed_change(const sandbox::UnsharedFile& fi
                                               service.service, path);
   return fmt::format(
       "{}. Each host has private files, so {} would not see that change, and the test was ended.\n"
-      "  To share the file, {}. The volumes of the steps stand in the table [steps]. If a build "
-      "writes the file, run that build once outside bruit instead.",
+      "  To share the file, {}. The volumes of the steps stand in the table [steps], and a "
+      "`prepare` can fill one. If a build writes the file, run that build once outside bruit "
+      "instead.",
       event, is_read_by_step ? "the step" : service.service,
       advice_on_volume(file.path, application_));
 }

@@ -83,9 +83,7 @@ void StartOrder::on_check_output(std::uint32_t host, std::string_view bytes) {
   constexpr std::size_t kept_bytes_max = 4096;
   std::string& output = hosts_[host].check_output.append(bytes);
   if (output.size() <= kept_bytes_max) return;
-  const std::string_view dropped =
-      std::string_view(output).substr(0, output.size() - kept_bytes_max);
-  output.erase(0, application_.secrets.safe_end_of(dropped));
+  output.erase(0, application_.secrets.safe_cut_of(output, output.size() - kept_bytes_max));
 }
 
 void StartOrder::on_check_end(std::uint32_t host, const std::optional<std::string>& failure,

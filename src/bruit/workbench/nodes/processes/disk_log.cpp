@@ -18,6 +18,8 @@ constexpr std::size_t disk_events_max = 100'000;
 
 }  // namespace
 
+std::string DiskLog::shown(std::string_view text) const { return excerpt(secrets_.hide(text)); }
+
 void DiskLog::on_sync(std::uint32_t node, const sandbox::DiskSync& sync, core::Time now) {
   if (syncs_.size() == recorded_syncs_max) return;
   const core::Duration at = now.time_since_epoch();
@@ -27,29 +29,29 @@ void DiskLog::on_sync(std::uint32_t node, const sandbox::DiskSync& sync, core::T
                     .has_writes = sync.has_writes,
                     .grew = sync.growth_age ? std::optional(at - *sync.growth_age) : std::nullopt,
                     .call = sync.call,
-                    .path = excerpt(sync.path),
+                    .path = shown(sync.path),
                     .follows_deletion = sync.follows_deletion});
 }
 
 void DiskLog::on_change(std::uint32_t node, const sandbox::DiskChange& change, core::Time now) {
   if (changes_.size() == recorded_changes_max) return;
   changes_.push_back({node, now.time_since_epoch(), change.new_blocks, change.call,
-                      excerpt(change.path), static_cast<ChangeRecord::Loss>(change.loss)});
+                      shown(change.path), static_cast<ChangeRecord::Loss>(change.loss)});
 }
 
 std::string DiskLog::add(std::uint32_t node, std::string_view text, core::Time now,
                          DiskEvent::Kind kind, std::string_view file) {
-  std::string shown = excerpt(text);
+  std::string line = shown(text);
   if (events_.size() < disk_events_max) {
-    events_.push_back({node, now.time_since_epoch(), shown, excerpt(file), kind});
+    events_.push_back({node, now.time_since_epoch(), line, shown(file), kind});
   }
-  return shown;
+  return line;
 }
 
 std::string DiskLog::on_loss(std::uint32_t node, const sandbox::DiskLoss& loss, core::Time now) {
   if (loss.is_kept_deletion) return add(node, loss.what, now);
   // The results can hold only a name that is valid text.
-  if (!loss.file.empty() && excerpt(loss.file) == loss.file) {
+  if (!loss.file.empty() && shown(loss.file) == loss.file) {
     damaged_files_.insert({node, loss.file});
   }
   const std::string age = core::format_duration(

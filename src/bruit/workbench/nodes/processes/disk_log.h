@@ -11,12 +11,16 @@
 
 #include "bruit/core/time.h"
 #include "bruit/sandbox/virtual_disk.h"
+#include "bruit/workbench/options/secrets.h"
 #include "bruit/workbench/record/disk_records.h"
 
 namespace bruit::workbench {
 
 class DiskLog {
  public:
+  // No name of a file that it records has one of `secrets`, which outlives the log.
+  explicit DiskLog(const Secrets& secrets) : secrets_(secrets) {}
+
   void on_sync(std::uint32_t node, const sandbox::DiskSync& sync, core::Time now);
   void on_change(std::uint32_t node, const sandbox::DiskChange& change, core::Time now);
   // These three return the text for the node's log. That of an error is empty if the node has had
@@ -34,9 +38,11 @@ class DiskLog {
   bool has_met_file() const { return has_met_file_; }
 
  private:
+  std::string shown(std::string_view text) const;
   std::string add(std::uint32_t node, std::string_view text, core::Time now,
                   DiskEvent::Kind kind = {}, std::string_view file = {});
 
+  const Secrets& secrets_;
   // The times of these three count from the start of the run.
   std::vector<SyncRecord> syncs_;
   std::vector<ChangeRecord> changes_;

@@ -53,7 +53,8 @@ void SandboxHost::halt_before_change(std::uint32_t index, std::uint32_t change) 
 bool SandboxHost::on_change(std::uint32_t index, const sandbox::DiskChange& change) {
   Node& node = nodes_[index];
   if (node.changes_until_halt > 0 && --node.changes_until_halt == 0) {
-    node.halted_at = excerpt(fmt::format("{} of {}", change.call, change.path));
+    node.halted_at =
+        excerpt(fmt::format("{} of {}", change.call, secrets_of(options_).hide(change.path)));
     return false;
   }
   disk_log_.on_change(index, change, now_);

@@ -26,7 +26,8 @@ void ServerLog::write(std::string_view bytes) {
     if (byte == '\n' && begun_line_.empty()) file_.write_line({});
     if (byte == '\n') end_line();
     if (begun_line_.size() < line_size_max) continue;
-    const std::size_t end = std::max<std::size_t>(secrets_.safe_end_of(begun_line_), 1);
+    const std::size_t end =
+        std::max(secrets_.safe_cut_of(begun_line_, line_size_max), line_size_max / 2);
     std::string rest = begun_line_.substr(end);
     begun_line_.resize(end);
     end_line();

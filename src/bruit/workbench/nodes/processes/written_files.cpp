@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <fstream>
+#include <ranges>
 #include <string>
 
 #include "bruit/platform/descriptor.h"
@@ -74,20 +75,25 @@ void keep_written_files(std::vector<sandbox::WrittenFile> files, const std::file
 
 void remove_secrets_below(const std::filesystem::path& top, const Secrets& secrets) {
   namespace fs = std::filesystem;
-  std::vector<fs::directory_entry> files;
+  std::vector<fs::directory_entry> entries;
   std::error_code error;
   std::error_code ignored;
   for (fs::recursive_directory_iterator entry(top, fs::directory_options::skip_permission_denied,
                                               error);
        !error && entry != end(entry); entry.increment(error)) {
-    if (!entry->is_symlink(ignored) && entry->is_regular_file(ignored)) files.push_back(*entry);
+    entries.push_back(*entry);
   }
-  for (const fs::directory_entry& file : files) {
-    if (is_core_file(file) && fs::remove(file, ignored)) {
+  // A directory is renamed after its entries.
+  for (const fs::directory_entry& file : std::views::reverse(entries)) {
+    const bool is_regular = !file.is_symlink(ignored) && file.is_regular_file(ignored);
+    if (is_regular && is_core_file(file) && fs::remove(file, ignored)) {
       std::ofstream(top / "omitted.txt", std::ios::app)
           << file.path().lexically_relative(top).string() << '\n';
-    } else if (!secrets.empty()) {
+    } else if (is_regular && !secrets.empty()) {
       blank_secrets_in(file, secrets);
+    }
+    if (const auto name = secrets.blank(file.path().filename().native())) {
+      fs::rename(file, file.path().parent_path() / *name, ignored);
     }
   }
 }

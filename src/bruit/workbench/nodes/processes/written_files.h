@@ -14,8 +14,8 @@ namespace bruit::workbench {
 // whole environment, so `top`/omitted.txt lists that.
 void keep_written_files(std::vector<sandbox::WrittenFile> files, const std::filesystem::path& top);
 
-// Blanks the secrets in all files below `top`. It removes the core files, and lists them in
-// `top`/omitted.txt. No program may use the files any more.
+// Blanks the secrets in the contents and the names of all files below `top`. It removes the core
+// files, and lists them in `top`/omitted.txt. No program may use the files any more.
 void remove_secrets_below(const std::filesystem::path& top, const Secrets& secrets);
 
 }  // namespace bruit::workbench
