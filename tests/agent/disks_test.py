@@ -67,6 +67,17 @@ class Disks(AgentTest):
         a.start()
         self.assert_delivers(a, [*values, "after", *a.publish(["last"])])
 
+    def test_a_quota_is_named_and_counts_as_a_full_disk(self):
+        host = Host(self)
+        host.set("has_quota")
+        a = self.agent("a", environment=host.environment)
+        # A network file system can report the quota only at the sync, when the write may be stored.
+        for control, error in ("disk_bytes", "-ERR DISK"), ("disk_is_full", "-ERR DISK"), ("syncs_fail", "-UNKNOWN"):
+            host.set(control)
+            self.assertRegex(a.call("SET", "k", "x" * 1_000_000), f"^{error} .*quota", control)
+            host.set(control, 0)
+            wait_for(lambda: accepts(a, "after"), "the recovery")
+
     def test_a_nearly_full_disk_fails_readiness_until_the_failed_write_would_fit(self):
         host = Host(self)
         a = self.agent("a", "--metrics-listen", "127.0.0.1:0", environment=host.environment)

@@ -46,13 +46,26 @@ static void record(const char* name, long number) {
   close(file);
 }
 
-// Returns whether the sync succeeds.
+// Reads the name of an open file into 4,096 bytes of zeros, and returns whether it has one.
+static int read_path(int file, char* path) {
+  char link[32];
+  snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+  return readlink(link, path, 4095) > 0;
+}
+
+// Returns whether the sync succeeds. The record of subscriptions has a control of its own.
 static int begin_sync(int file) {
+  char path[4096] = "";
+  if (read_path(file, path) && strstr(path, "/subscriptions") != NULL) {
+    if (control("record_hangs")) (void)!symlinkat("1", controls, "record_waits");
+    while (control("record_hangs")) usleep(10000);
+    return 1;
+  }
   if (control("disk_hangs")) (void)!symlinkat("1", controls, "sync_waits");
   while (control("disk_hangs")) usleep(10000);
   record("syncs", file);
   const int fails = control("syncs_fail") != 0;
-  if (fails) errno = EIO;
+  if (fails) errno = control("has_quota") ? EDQUOT : EIO;
   return !fails;
 }
 
@@ -81,9 +94,8 @@ int epoll_wait(int poller, struct epoll_event* events, int events_max, int timeo
 
 // Returns the size of all files in the directory of `file`.
 static long directory_bytes(int file) {
-  char link[32], path[4096] = "";
-  snprintf(link, sizeof link, "/proc/self/fd/%d", file);
-  DIR* directory = readlink(link, path, sizeof path - 1) > 0 ? opendir(dirname(path)) : NULL;
+  char path[4096] = "";
+  DIR* directory = read_path(file, path) ? opendir(dirname(path)) : NULL;
   if (directory == NULL) abort();
   long bytes = 0;
   struct stat status;
@@ -98,6 +110,7 @@ static long directory_bytes(int file) {
 // Only the journal writes at offsets. With "disk_is_full" even overwriting fails, as on a
 // copy-on-write file system. With "disk_bytes" the data directory has a disk of that size.
 // With "writes_hang" nothing reaches the file, so a kill loses the transaction.
+// With "has_quota" the failures of writes and syncs are those of a quota.
 static int is_disk_full(int file, long end) {
   while (control("writes_hang")) usleep(1000);
   const long disk_bytes = control("disk_bytes");
@@ -105,7 +118,7 @@ static int is_disk_full(int file, long end) {
   const long growth = disk_bytes > 0 && fstat(file, &status) == 0 ? end - status.st_size : 0;
   const int is_full =
       control("disk_is_full") || (growth > 0 && directory_bytes(file) + growth > disk_bytes);
-  if (is_full) errno = ENOSPC;
+  if (is_full) errno = control("has_quota") ? EDQUOT : ENOSPC;
   return is_full;
 }
 

@@ -317,9 +317,7 @@ TEST_F(JournalFileTest, IsNotForAnotherNodeOrCluster) {
   write(3);
   EXPECT_THAT(error_of([&] { JournalFile(file, {.members = owner.members, .node = NodeId{2}}); }),
               HasSubstr("is the journal of n1; expected that of n2"));
-  EXPECT_THAT(error_of([&] {
-                JournalFile(file, {.members = {"n0", "n1"}, .node = NodeId{1}});
-              }),
+  EXPECT_THAT(error_of([&] { JournalFile(file, {.members = {"n0", "n1"}, .node = NodeId{1}}); }),
               HasSubstr("belongs to a cluster of 3 nodes (n0, n1, n2); expected one of 2 nodes"));
 }
 
@@ -341,7 +339,7 @@ TEST_F(JournalFileTest, NamesTheVersionThatItCannotRead) {
   bytes.seekp(place_of_user_version + 3).put(9);
   bytes.close();
   EXPECT_THAT(error_of([&] { JournalFile(file, owner); }),
-              HasSubstr("is a journal of version 9; expected version 1 to 4"));
+              HasSubstr("is a journal of version 9; expected version 1 to 5"));
 }
 
 TEST_F(JournalFileTest, ASecondProcessIsToldWhoHasIt) {

@@ -263,7 +263,8 @@ void JournalFile::check_kind() {
   const std::int64_t found = sql_->database.number("PRAGMA user_version");
   if (found < 1 || found > current_format) {
     throw JournalError(file_.string() + " is a journal of version " + std::to_string(found) +
-                       "; expected version 1 to 4. Use the release of bruit that wrote it");
+                       "; expected version 1 to " + std::to_string(current_format) +
+                       ". Use the release of bruit that wrote it");
   }
   format_ = static_cast<int>(found);
 }
@@ -536,7 +537,8 @@ JournalError JournalFile::explain(const std::exception& error) const {
     case SQLITE_CORRUPT:
       return damaged(error.what());
     case SQLITE_FULL:
-      return JournalError("cannot write " + name + ": the disk is full. Free some space");
+      return JournalError("cannot write " + name +
+                          ": the disk is full, or a quota is exceeded. Free some space");
     case SQLITE_CANTOPEN:
     case SQLITE_READONLY:
     case SQLITE_PERM:

@@ -77,18 +77,20 @@ class BufferedFile {
     if (ahead_.overlaps(unwritten_.offset, unwritten_.size)) ahead_.size = 0;
     const int count = std::exchange(unwritten_.size, 0);
     if (count == 0) return SQLITE_OK;
-    return base_->pMethods->xWrite(base_, unwritten_.bytes.data(), count, unwritten_.offset);
+    return note_file_result(
+        base_, base_->pMethods->xWrite(base_, unwritten_.bytes.data(), count, unwritten_.offset));
   }
 
   int sync(int flags) {
     const int code = flush();
-    return code != SQLITE_OK ? code : base_->pMethods->xSync(base_, flags);
+    return code != SQLITE_OK ? code : note_file_result(base_, base_->pMethods->xSync(base_, flags));
   }
 
   int truncate(sqlite3_int64 size) {
     ahead_.size = 0;
     const int code = flush();
-    return code != SQLITE_OK ? code : base_->pMethods->xTruncate(base_, size);
+    return code != SQLITE_OK ? code
+                             : note_file_result(base_, base_->pMethods->xTruncate(base_, size));
   }
 
   int size(sqlite3_int64* result) const {

@@ -39,7 +39,7 @@ class OpenFile {
 
  private:
   static void check(int code) {
-    if (code != SQLITE_OK) throw SqliteError(code, sqlite3_errstr(code));
+    if (code != SQLITE_OK) throw SqliteError(code, with_reason(sqlite3_errstr(code), code));
   }
 
   sqlite3_file* file_ = nullptr;

@@ -1,26 +1,41 @@
 #include "bruit/journal/database/sqlite.h"
 
+#include <cerrno>
 #include <system_error>
+#include <utility>
 
 namespace bruit::journal {
 namespace {
+
+thread_local int noted_errno = 0;
 
 [[noreturn]] void fail(sqlite3* database, int code) {
   if (database == nullptr) throw SqliteError(code, sqlite3_errstr(code));
   if (const int extended = sqlite3_extended_errcode(database); extended != SQLITE_OK) {
     code = extended;
   }
-  std::string text = sqlite3_errmsg(database);
-  // "disk I/O error" alone helps nobody.
-  const int kind = code & 0xff;
-  const int reason = sqlite3_system_errno(database);
-  if (reason != 0 && (kind == SQLITE_IOERR || kind == SQLITE_CANTOPEN)) {
-    text += " (" + std::generic_category().message(reason) + ")";
-  }
-  throw SqliteError(code, text);
+  throw SqliteError(code,
+                    with_reason(sqlite3_errmsg(database), code, sqlite3_system_errno(database)));
 }
 
 }  // namespace
+
+// "disk I/O error" alone helps nobody.
+std::string with_reason(std::string text, int code, int reason) {
+  const int kind = code & 0xff;
+  if (const int noted = std::exchange(noted_errno, 0); noted != 0) reason = noted;
+  if (reason != 0 && (kind == SQLITE_IOERR || kind == SQLITE_CANTOPEN)) {
+    text += " (" + std::generic_category().message(reason) + ")";
+  }
+  return text;
+}
+
+int note_file_result(sqlite3_file* file, int code) {
+  if ((code & 0xff) != SQLITE_IOERR) return code;
+  file->pMethods->xFileControl(file, SQLITE_FCNTL_LAST_ERRNO, &noted_errno);
+  // SQLite knows only ENOSPC as a full disk. After a failed sync, the bytes may still be stored.
+  return code == SQLITE_IOERR_WRITE && noted_errno == EDQUOT ? SQLITE_FULL : code;
+}
 
 Statement::Statement(sqlite3* database, std::string_view sql) {
   sqlite3_stmt* statement = nullptr;

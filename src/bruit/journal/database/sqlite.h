@@ -23,6 +23,12 @@ class SqliteError : public std::runtime_error {
   int code_;
 };
 
+// Takes the result of a call that changes `file`, and returns the code that SQLite should get. It
+// keeps the errno of a failure for this thread's next with_reason(), because SQLite can lose it.
+int note_file_result(sqlite3_file* file, int code);
+// Adds the system's error to the `text` of a result code. `reason` is SQLite's guess of the errno.
+std::string with_reason(std::string text, int code, int reason = 0);
+
 // Parameters count from 1, columns from 0.
 class Statement {
  public:
