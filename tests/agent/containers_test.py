@@ -47,6 +47,7 @@ class ReadOnlyRoot(AgentTest):
                                text=True, timeout=PATIENCE)
         self.assertEqual(ended.returncode, 0, ended.stderr)
         self.assertEqual(json.loads(self.lines("keys.jsonl")[0])["key"], "flag")
+        self.assertEqual((self.directory / "keys.jsonl").stat().st_mode & 0o077, 0)
         self.assertEqual(b.call("GET", "flag"), "on")
 
     def test_a_command_gets_an_input_that_no_pipe_holds(self) -> None:

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -32,5 +34,16 @@ inline Descriptor open_memory_file() {
 }
 
 inline std::string last_error() { return std::generic_category().message(errno); }
+
+// The shell creates the file of a redirection, usually for all users to read. If they have access,
+// the file keeps only the permissions in `kept`. Throws std::runtime_error.
+inline void close_output_to_others(mode_t kept) {
+  struct stat status{};
+  if (::fstat(STDOUT_FILENO, &status) != 0 || !S_ISREG(status.st_mode)) return;
+  if ((status.st_mode & S_IRWXO) == 0 || ::fchmod(STDOUT_FILENO, status.st_mode & kept) == 0)
+    return;
+  throw std::runtime_error("cannot close the output file to other users: " + last_error() +
+                           ". Write to a file of your own");
+}
 
 }  // namespace bruit::agent

@@ -41,14 +41,7 @@ void warn_if_unreadable_for_service(const std::string& path) {
 }  // namespace
 
 void print_key() {
-  // The shell has created the file of a redirection, usually for all users to read.
-  if (struct stat status{}; ::fstat(STDOUT_FILENO, &status) == 0 && S_ISREG(status.st_mode) &&
-                            (status.st_mode & S_IRWXO) != 0 &&
-                            ::fchmod(STDOUT_FILENO, status.st_mode & (S_IRWXU | S_IRWXG)) != 0) {
-    throw std::runtime_error(fmt::format(
-        "cannot close the output file to other users: {}. Write the secret to a file of your own",
-        last_error()));
-  }
+  close_output_to_others(S_IRWXU | S_IRWXG);  // The service reads the secret through its group.
   print(mesh::generate_key() + "\n");
 }
 

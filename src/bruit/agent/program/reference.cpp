@@ -45,7 +45,7 @@ std::vector<terminal::CommandGuide> command_guides() {
       {"bruit-agent list", "", "bruit-agent list 'ban:*'\n"},
       {"bruit-agent export", "",
        "bruit-agent export \"keys-$(date +%F).jsonl\"\n"
-       "bruit-agent export --db 0 --match 'ban:*' | gzip > bans.jsonl.gz\n"},
+       "(umask 077; bruit-agent export --db 0 --match 'ban:*' | gzip > bans.jsonl.gz)\n"},
       {"bruit-agent import", "",
        "bruit-agent import keys.jsonl --wait-durable 2\n"
        "bruit-agent import --check keys.jsonl\n"},

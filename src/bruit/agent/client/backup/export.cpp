@@ -35,7 +35,8 @@ bool is_file_with_content(const std::string& path) {
 
 void check_target(const std::string& path) {
   if (path.ends_with(".gz") || path.ends_with(".zst")) {
-    throw std::runtime_error("an export is not compressed. Run: bruit-agent export | gzip > FILE");
+    throw std::runtime_error(
+        "an export is not compressed. Run: (umask 077; bruit-agent export | gzip > FILE)");
   }
   if (path.contains('*')) {
     throw std::runtime_error(

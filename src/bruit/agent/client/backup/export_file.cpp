@@ -18,6 +18,7 @@ namespace bruit::agent {
 ExportFile::ExportFile(const std::string& path) : title_(path.empty() ? "standard output" : path) {
   struct stat status{};
   if (path.empty() || path == "/dev/stdout") {
+    close_output_to_others(S_IRWXU);
     file_ = Descriptor(::dup(STDOUT_FILENO));
   } else if (::stat(path.c_str(), &status) == 0 && !S_ISREG(status.st_mode)) {
     file_ = Descriptor(::open(path.c_str(), O_WRONLY));
