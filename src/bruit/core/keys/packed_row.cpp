@@ -8,6 +8,10 @@
 namespace bruit::core::keys {
 namespace {
 
+// Rows use the aligned form of `new`, which nothing else in the core does. A program can replace
+// that form to give them an allocator of their own.
+constexpr std::align_val_t row_alignment{alignof(PackedRow)};
+
 bool has_deadlines(const Record& record) {
   return record.ttl != Duration::zero() || record.wall_deadline != Duration::zero();
 }
@@ -60,7 +64,8 @@ PackedRef::PackedRef(const Record& record, std::uint64_t serial, Time now, Packe
       spare && spare->references_ == 1 ? spare->allocated_size(spare->value_size()) : 0;
   // No table holds a delete, so it does not waste a larger block for long.
   const bool reuses = record.stamp == 0 ? room >= size : room == size;
-  row_ = new (reuses ? spare.take() : ::operator new(size)) PackedRow(record, serial);
+  row_ =
+      new (reuses ? spare.take() : ::operator new(size, row_alignment)) PackedRow(record, serial);
   char* end = reinterpret_cast<char*>(row_ + 1);
   const auto append = [&end](const auto& field) {
     std::memcpy(end, &field, sizeof(field));
@@ -75,7 +80,7 @@ PackedRef::PackedRef(const Record& record, std::uint64_t serial, Time now, Packe
   if (stores_tag) append(tag_of(row_->hash(), record.id, record.stamp, {}, record.value));
 }
 
-void PackedRef::release(PackedRow* row) noexcept { ::operator delete(row); }
+void PackedRef::release(PackedRow* row) noexcept { ::operator delete(row, row_alignment); }
 
 Record record_of(const PackedRow& row, Time now, Duration wall) {
   return {.id = row.id(),
