@@ -1,4 +1,4 @@
-"""The write of a client that has timed out and gone runs before all later requests, or never."""
+"""The waiting write of a client that has gone runs, unless a later request has written one of its keys."""
 import contextlib
 import os
 import signal
@@ -60,6 +60,64 @@ class AbandonedWrites(AgentTest):
         b.process.send_signal(signal.SIGCONT)
         a.wait_for_clients(1)
         self.assertEqual(a.call("EXISTS", "other"), 0)
+
+    def test_only_a_later_write_of_its_key_refuses_a_write(self) -> None:
+        a, b = self.restart_without_peer()
+        harmless: dict[str, list[Command]] = {
+            "read": [("GET", "read"), ("MGET", "read", "other"), ("XLEN", "t")], "getex": [("GETEX", "getex")],
+            "others": [("SET", "other", 2), ("DEL", "absent"), ("PUBLISH", "others", 1)],
+            "failed": [("SET", "failed", 1, "NX"), ("SET", "failed", 1, "EX", 0)],
+            "aborted": [("MULTI",), ("SET", "aborted", 1), ("SET", "other", 1, "NX"), ("EXEC",)],
+            "untouched": [("EXPIRE", "untouched", 5), ("PERSIST", "untouched")],
+            "database": [("SELECT", 1), ("SET", "database", 1), ("FLUSHDB",)],
+            "selected": [("MULTI",), ("SELECT", 1), ("SET", "selected", 1), ("EXEC",)]}
+        overtaking: dict[str, list[Command]] = {
+            "del": [("DEL", "del")], "past": [("EXPIRE", "past", 0)],
+            "multi": [("MULTI",), ("SELECT", 1), ("SELECT", 0), ("UNLINK", "multi"), ("EXEC",)]}
+        # WAIT holds the writes up beyond the first sync, for which the later requests must wait.
+        for key in [*harmless, *overtaking]:
+            self.send(a, [("WAIT", 2, 0), ("SET", key, "old")]).close()
+        self.send(a, [("WAIT", 2, 0), ("MULTI",), ("SELECT", 1), ("SET", "flushed", "old"), ("EXEC",)]).close()
+        b.process.send_signal(signal.SIGCONT)
+        for commands in [*harmless.values(), *overtaking.values()]:
+            client = a.client()
+            client.pipeline(commands)
+            client.close()
+        self.agent("c", "--join", a.listen)
+        a.wait_for_clients(1)
+        self.assertEqual({key for key in [*harmless, *overtaking] if a.call("GET", key) == "old"}, set(harmless))
+        self.assertEqual(a.client().pipeline([("SELECT", 1), ("GET", "flushed")])[1], "$-1")
+
+    def test_many_writes_of_other_keys_refuse_no_write(self) -> None:
+        a, b = self.cluster("ab")
+        b.process.send_signal(signal.SIGSTOP)
+        self.send(a, [("SET", "copied", 1), ("WAIT", 1, 0), ("SET", "kept", "old"), ("SET", "lost", "old")]).close()
+        client = a.client()
+        client.call("SET", "lost", "new")
+        for group in numbered("group", 80):
+            client.call("DEL", *numbered(group, 4000))
+        b.process.send_signal(signal.SIGCONT)
+        a.wait_for_clients(2)
+        self.assertEqual(a.call("MGET", "kept", "lost"), ["old", "new"])
+
+    def test_an_earlier_write_of_its_key_refuses_no_write(self) -> None:
+        a, b = self.restart_without_peer()
+        connected = self.send(a, [("SET", "waited", "first", "EX", 1000)])
+        self.send(a, [("SET", "waited", "second", "EX", 1000)]).close()
+        held = self.send(a, [("DEL", "absent"), ("PING",)])
+        a.call("SET", "ran", "first")
+        self.send(a, [("SET", "ran", "second")], held).close()
+        b.process.send_signal(signal.SIGCONT)
+        self.assertEqual(connected.read(), "+OK")
+        a.wait_for_clients(2)
+        self.assertEqual(a.call("MGET", "waited", "ran"), ["second", "second"])
+
+    def test_a_stop_executes_the_writes_that_wait_for_the_first_sync(self) -> None:
+        a, _ = self.restart_without_peer()
+        self.send(a, [("SET", "ban", "spam", "EX", 1000), ("INFO",), ("DEL", "other")]).close()
+        a.stop()
+        a.start()
+        self.assertEqual(a.call("MGET", "ban", "other"), ["spam", "$-1"])
 
     def test_a_write_behind_a_blocking_command_spares_a_later_one(self) -> None:
         a, b = self.cluster("ab")

@@ -202,6 +202,11 @@ a QUIT
 """
 
 TRANSACTIONS = """
+a UNWATCH
+a UNWATCH now
+a MULTI
+a UNWATCH
+a EXEC
 a EXEC
 a DISCARD
 a EXEC now

@@ -28,6 +28,11 @@ class Refusals(AgentTest):
         self.assertEqual(found["bruit_refusals_total"], "21")
         self.assertEqual(found[f'bruit_build_info{{version="{agent.status()["version"]}"}}'], "1")
 
+    def test_the_check_of_a_connection_pool_is_not_refused(self):
+        agent = self.agent()
+        replies = agent.client().pipeline([("SET", "k", 1), ("UNWATCH",), ("PING", 7)])
+        self.assertEqual((replies, agent.status()["refused_commands"]), (["+OK", "+OK", "7"], {}))
+
     def test_status_and_the_metrics_name_each_refused_command_and_its_causes(self):
         agent = self.agent("a", "--metrics-listen", "127.0.0.1:0", "--key-bytes", "64KiB")
         self.assertEqual(agent.status()["refused_commands"], {})

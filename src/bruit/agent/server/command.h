@@ -11,6 +11,7 @@
 #include <string_view>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "bruit/agent/protocol/request_parser.h"
 #include "bruit/mesh/batch.h"
@@ -43,6 +44,9 @@ struct Stage {
   bool sees_pending_keys = false;  // The replies then wait until those are durable.
   StagedKeys keys{};
   std::size_t staged_key_bytes = 0;  // of the values that `keys` has copied and the batch has not
+  // The KeyHash of each key that it writes or deletes. It may be empty if RequestOrder has no
+  // waits.
+  std::vector<std::size_t> written{};
 };
 
 // The kinds of reply that staging can arrange.

@@ -10,7 +10,6 @@ void CommandQueue::add(const Command& command, Arguments arguments) {
   writes_values_ = writes_values_ || command.writes == Command::Writes::values;
   writes_keys_ = writes_keys_ || command.writes == Command::Writes::keys;
   reads_keys_ = reads_keys_ || command.needs_all_keys;
-  footprint_.add(command, arguments);
   streams_ = std::max(streams_, command.streams);
   // In a transaction, a command such as SELECT runs after the commit, and only if that succeeds.
   const bool changes_state =

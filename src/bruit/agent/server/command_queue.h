@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "bruit/agent/server/command.h"
-#include "bruit/agent/server/order/footprint.h"
 
 namespace bruit::agent {
 
@@ -26,7 +25,6 @@ class CommandQueue {
   // With both values and keys, it counts as writing values.
   Command::Writes writes() const;
   bool writes_keys() const { return writes_keys_; }
-  const Footprint& footprint() const { return footprint_; }
   // Whether a reply depends on the keys.
   bool reads_keys() const { return reads_keys_; }
   StreamAccess streams() const { return streams_; }
@@ -52,7 +50,6 @@ class CommandQueue {
   std::string text_;                // all arguments, one after the other
   bool has_failed_ = false;
   bool writes_values_ = false, writes_keys_ = false, reads_keys_ = false, may_overlap_ = true;
-  Footprint footprint_;
   StreamAccess streams_ = StreamAccess::none;
 };
 

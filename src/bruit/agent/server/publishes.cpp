@@ -87,6 +87,7 @@ bool Publishes::try_stage(Session& session, const Command& command, Arguments ar
   stage.sees_pending_keys = true;
   try {
     StagedReply staged = command.stage(stage, arguments);
+    server_.request_order().note_writes(session, stage.written);
     auto* const known = std::get_if<KnownReply>(&staged);
     add_command(session, command, arguments,
                 known != nullptr ? std::move(known->bytes) : std::string());

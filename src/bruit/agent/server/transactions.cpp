@@ -108,6 +108,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
                                        "Its replies or writes have too many bytes. Split it."));
       }
     }
+    server_.request_order().note_writes(*session_, stage.written);
     return reply_bytes;
   }
 
@@ -235,6 +236,11 @@ void run_multi(Server& /*server*/, Session& session, Arguments /*arguments*/) {
 void run_discard(Server& /*server*/, Session& session, Arguments /*arguments*/) {
   if (!session.state().transaction) throw CommandError("ERR DISCARD without MULTI");
   session.state().transaction.reset();
+  session.reply().simple("OK");
+}
+
+// WATCH is refused, so no key is watched. Pools send UNWATCH before they reuse a connection.
+void run_unwatch(Server& /*server*/, Session& session, Arguments /*arguments*/) {
   session.reply().simple("OK");
 }
 

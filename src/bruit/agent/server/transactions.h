@@ -18,6 +18,7 @@ void run_multi(Server& server, Session& session, Arguments arguments);
 bool may_execute(Server& server, Session& session, const CommandQueue& queue);
 // For an open transaction, may_execute() must hold.
 void run_exec(Server& server, Session& session, Arguments arguments);
+void run_unwatch(Server& server, Session& session, Arguments arguments);
 void run_discard(Server& server, Session& session, Arguments arguments);
 
 // Adds a command to the session's open transaction, and replies.

@@ -78,8 +78,14 @@ std::size_t KeyAccess::size() const {
   return size;
 }
 
+void KeyAccess::note_written(std::string_view key) {
+  if (!stage_->server.request_order().has_waits()) return;
+  stage_->written.push_back(hash_of_key(options_.space, key));
+}
+
 void KeyAccess::set(std::string_view key, std::string_view value,
                     std::optional<mesh::Duration> ttl) {
+  note_written(key);
   stage_->batch.set(key, value, ttl, options_.space);
   // Outside a transaction no command reads what it has set, so the copy is not needed.
   if (!stage_->is_transaction) return;
@@ -87,12 +93,14 @@ void KeyAccess::set(std::string_view key, std::string_view value,
 }
 
 void KeyAccess::erase(std::string_view key) {
+  note_written(key);
   stage_->batch.erase(key, options_.space);
   if (stage_->is_transaction) stage_->keys[{options_.space, std::string(key)}].reset();
 }
 
 void KeyAccess::expire(std::string_view key, mesh::KeyValue present,
                        std::optional<mesh::Duration> ttl) {
+  note_written(key);
   stage_->batch.expire(key, ttl, options_.space);
   if (!stage_->is_transaction) return;
   stage_->staged_key_bytes += present.value.size();

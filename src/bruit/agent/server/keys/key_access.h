@@ -46,6 +46,8 @@ class KeyAccess {
   void erase(std::string_view key);
   // `present` is what get() has returned.
   void expire(std::string_view key, mesh::KeyValue present, std::optional<mesh::Duration> ttl);
+  // Makes the command overtake the waiting writes of `key` (request_order.h), as those three do.
+  void note_written(std::string_view key);
 
  private:
   // Returns the mesh, once it has all writes that a read of many keys must see.

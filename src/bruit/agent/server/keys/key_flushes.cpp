@@ -41,6 +41,13 @@ FlushPlace parse_flush(Arguments arguments, mesh::Space selected) {
   return {0, mesh::key_spaces - 1};
 }
 
+std::vector<KeyHash> keys_of(const FlushPlace& place) {
+  std::vector<KeyHash> keys;
+  for (mesh::Space each = place.database; each <= place.last; ++each)
+    keys.push_back(every_key(each));
+  return keys;
+}
+
 void refuse_streams(Server& server, Session& session, const FlushPlace& place) {
   for (mesh::Space database = place.database; database <= place.last; ++database) {
     if (const auto name = find_stream(server.mesh(), session.state().added_streams, database)) {
@@ -69,7 +76,8 @@ void continue_flush(Server& server, const std::shared_ptr<Session>& session, con
   mesh::Batch batch;
   batch.await_pending_keys();
   const auto erase = [&](const mesh::KeyEntry& entry) {
-    if (!place.wait->is_overwritten(hash_of_key(entry.key))) batch.erase(entry.key, options.space);
+    if (place.wait->is_overwritten(hash_of_key(options.space, entry.key))) return;
+    batch.erase(entry.key, options.space);
   };
   place.advance(server.mesh().scan(place.cursor, flush_effort, erase, options));
   const auto go_on = [&server, session, &command, place](const mesh::PublishResult& result) {
@@ -102,7 +110,8 @@ void continue_flush(Server& server, const std::shared_ptr<Session>& session, con
 void run_flush(Server& server, Session& session, Arguments arguments) {
   FlushPlace place = parse_flush(arguments, session.state().database);
   refuse_streams(server, session, place);
-  place.wait = std::make_shared<RequestOrder::Wait>(server.request_order().begin_wait());
+  server.request_order().note_writes(session, keys_of(place));
+  place.wait = std::make_shared<RequestOrder::Wait>(server.request_order(), session.wait());
   log_flush(place, fmt::format("client {}", session.state().id));
   session.state().awaits_cluster = true;
   continue_flush(server, session.shared_from_this(), command_named(arguments[0]), place);
@@ -124,6 +133,7 @@ StagedReply stage_flush(Stage& stage, Arguments arguments) {
     }
   }
   stage.database = selected;
+  stage.written.append_range(keys_of(parse_flush(arguments, selected)));
   log_flush(parse_flush(arguments, selected), "a transaction");
   return KnownReply{"+OK\r\n"};
 }

@@ -167,7 +167,8 @@ void key_expire(KeyAccess& keys, Arguments arguments, Writer& reply) {
   refuse_stream(keys, arguments[1]);
   auto found = keys.get(arguments[1]);
   reply.integer(found ? 1 : 0);
-  if (found) touch_or_erase(keys, arguments[1], std::move(*found), ttl);
+  if (found) return touch_or_erase(keys, arguments[1], std::move(*found), ttl);
+  if (ttl == mesh::Duration::zero()) keys.note_written(arguments[1]);  // like a DEL
 }
 
 void key_persist(KeyAccess& keys, Arguments arguments, Writer& reply) {

@@ -26,12 +26,12 @@ bool FirstSyncGate::is_awaited(KeyHash key) {
 
 bool FirstSyncGate::admits(Session& session, const Footprint& footprint) {
   if (footprint.keys.empty() || is_open()) return true;
+  if (admits_departed_ && session.has_gone()) return true;
   if (waiting_ids_.contains(session.state().id)) return false;
-  const auto must_wait = [this](KeyHash key) { return is_awaited(key); };
-  if (!footprint.needs_first_sync && !is_awaited(every_key) &&
-      std::ranges::none_of(footprint.keys, must_wait)) {
-    return true;
-  }
+  const auto must_wait = [this](KeyHash key) {
+    return is_awaited(key) || is_awaited(every_key(database_of(key)));
+  };
+  if (!footprint.needs_first_sync && std::ranges::none_of(footprint.keys, must_wait)) return true;
   if (waiting_.empty()) {
     server_.mesh().async_await_first_sync(
         [this] { asio::post(server_.context(), [this] { open(); }); });
@@ -40,6 +40,13 @@ bool FirstSyncGate::admits(Session& session, const Footprint& footprint) {
   waiting_ids_.insert(session.state().id);
   for (const KeyHash key : footprint.keys) writers_.emplace(key, waiting_.back());
   return false;
+}
+
+void FirstSyncGate::admit_departed() {
+  admits_departed_ = true;
+  for (const std::weak_ptr<Session>& waiting : waiting_) {
+    if (const std::shared_ptr<Session> session = waiting.lock()) session->schedule_turn();
+  }
 }
 
 // The sessions take their turns in one handler, so that no new request comes between them.

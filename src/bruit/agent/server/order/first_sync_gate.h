@@ -24,12 +24,15 @@ class FirstSyncGate {
   bool is_open();
   // Returns whether the session's request may run. Otherwise the session gets a turn when it may.
   bool admits(Session& session, const Footprint& footprint);
+  // For a stop: the writes of clients that have gone no longer wait, because those cannot retry.
+  void admit_departed();
 
  private:
   bool is_awaited(KeyHash key);
   void open();
 
   Server& server_;
+  bool admits_departed_ = false;
   bool is_open_ = false;  // The other members are then empty.
   // The mesh has the callback that opens the gate exactly if this is not empty.
   std::vector<std::weak_ptr<Session>> waiting_;

@@ -5,24 +5,27 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/agent/protocol/limits.h"
 #include "bruit/agent/server/command.h"
 
 namespace bruit::agent {
 
-// It disregards the database, which a transaction can change on the way.
+// The hash of a key's name. Its remainder by database_count is the key's database.
 using KeyHash = std::size_t;
+KeyHash hash_of_key(mesh::Space database, std::string_view key);
 // No key has this hash. It stands for the keys of a flush.
-inline constexpr KeyHash every_key = 0;
-KeyHash hash_of_key(std::string_view key);
+inline KeyHash every_key(mesh::Space database) { return database; }
+inline mesh::Space database_of(KeyHash key) {
+  return static_cast<mesh::Space>(key % database_count);
+}
 
 struct Footprint {
-  bool uses_data = false;  // It reads or writes keys or messages.
-  bool writes = false;     // implies `uses_data`
   // It can delete a key, or set or change a time to live. That implies `keys`.
   bool needs_first_sync = false;
   std::vector<KeyHash> keys{};  // that it may write
-
-  void add(const Command& command, Arguments arguments);
 };
+
+// If `command` is EXEC, the result is that of the session's transaction.
+Footprint footprint_of(Session& session, const Command& command, Arguments arguments);
 
 }  // namespace bruit::agent

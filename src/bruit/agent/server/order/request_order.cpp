@@ -1,74 +1,65 @@
 #include "bruit/agent/server/order/request_order.h"
 
 #include <algorithm>
-#include <cassert>
-#include <cstddef>
-#include <utility>
+#include <chrono>
+
+#include "bruit/agent/server/session.h"
 
 namespace bruit::agent {
 namespace {
 
-// A client can have timed out after this long. A shorter time would also refuse the writes of
-// clients that close at once, whenever an fsync is slow.
+// A client can have timed out after this long.
 constexpr TurnClock::duration long_hold_min = std::chrono::milliseconds(200);
-// The history then takes 4 MiB.
-constexpr std::size_t remembered_writes_max = std::size_t{1} << 18;
+// The requests of further reads count as arrived with the last of these.
+constexpr std::size_t timed_inputs_max = 64;
+// The history remembers more keys than the agent can hold, and never fewer than the second number.
+constexpr std::size_t key_bytes_per_remembered_key = 192;
+constexpr std::size_t remembered_keys_min = std::size_t{1} << 18;
 
 }  // namespace
 
-RequestOrder::Wait::Wait(std::shared_ptr<History> history)
-    : history_(std::move(history)),
-      arrival_(history_->next_arrival++),
-      next_write_(history_->first + history_->writes.size()) {
-  assert(history_->latest_arrival <= arrival_);
+RequestOrder::Wait::Wait(const RequestOrder& order, const Wait* earlier)
+    : history_(order.history_),
+      first_arrival_(earlier != nullptr ? earlier->first_arrival_ : history_->take_arrival()),
+      arrival_(earlier != nullptr ? earlier->arrival_ : first_arrival_) {
+  history_->retain(first_arrival_);
 }
 
 void RequestOrder::Wait::measure_hold(TurnClock::time_point now) {
   was_held_long_ = was_held_long_ || (held_since_ && now - *held_since_ >= long_hold_min);
 }
 
-void RequestOrder::Wait::read_history() {
-  const History& history = *history_;
-  has_lost_track_ =
-      has_lost_track_ || next_write_ < history.first || overwritten_.size() > remembered_writes_max;
-  if (has_lost_track_) return overwritten_.clear();
-  for (; next_write_ - history.first < history.writes.size(); ++next_write_) {
-    const auto& [key, arrival] = history.writes[next_write_ - history.first];
-    if (arrival > arrival_) overwritten_.insert(key);
+void RequestOrder::Wait::note_input(std::uint64_t offset) {
+  if (has_backlog_ || inputs_.size() == timed_inputs_max) return;
+  inputs_.push_back({offset, history_->take_arrival()});
+}
+
+void RequestOrder::Wait::begin_request(std::uint64_t offset) {
+  for (; !inputs_.empty() && inputs_.front().offset <= offset; inputs_.pop_front()) {
+    arrival_ = inputs_.front().arrival;
   }
 }
 
-bool RequestOrder::Wait::is_overwritten(KeyHash key) {
-  if (!has_gone_) return false;
-  read_history();
-  return has_lost_track_ || (key == every_key ? !overwritten_.empty() : overwritten_.contains(key));
+bool RequestOrder::Wait::is_overwritten(KeyHash key) const {
+  const mesh::Space database = database_of(key);
+  if (!has_gone_ || history_->latest_change(database) <= arrival_) return false;
+  // The lookup can make the history lose track, so it comes first.
+  return key == every_key(database) || history_->latest_write(key) > arrival_ || has_lost_track();
 }
 
-bool RequestOrder::Wait::is_overtaken(const Footprint& footprint) {
-  if (!has_gone_ || !footprint.writes) return false;
-  if (was_held_long_ && history_->latest_arrival > arrival_) return true;
-  return std::ranges::any_of(footprint.keys, [this](KeyHash key) {
-    return is_overwritten(key) || overwritten_.contains(every_key);
-  });
+bool RequestOrder::Wait::is_overtaken(const Footprint& footprint) const {
+  return has_gone_ && std::ranges::any_of(footprint.keys, [this](KeyHash key) {
+           return history_->latest_flush(database_of(key)) > arrival_ || is_overwritten(key);
+         });
 }
 
-RequestOrder::Wait RequestOrder::begin_wait() {
-  std::shared_ptr<History> history = history_.lock();
-  if (!history) history_ = history = std::make_shared<History>();
-  return Wait(std::move(history));
-}
+RequestOrder::RequestOrder(std::size_t key_room)
+    : history_(std::make_shared<WriteHistory>(
+          std::max(remembered_keys_min, key_room / key_bytes_per_remembered_key))) {}
 
-void RequestOrder::note_run(const Footprint& footprint, const Wait* wait) {
-  if (!footprint.uses_data) return;
-  const std::shared_ptr<History> history = history_.lock();
-  if (!history) return;
-  const std::uint64_t arrival =
-      wait != nullptr && wait->has_gone() ? wait->arrival_ : history->next_arrival;
-  history->latest_arrival = std::max(history->latest_arrival, arrival);
-  for (const KeyHash key : footprint.keys) history->writes.push_back({key, arrival});
-  for (; history->writes.size() > remembered_writes_max; ++history->first) {
-    history->writes.pop_front();
-  }
+void RequestOrder::note_writes(const Session& session, std::span<const KeyHash> keys) {
+  if (!has_waits()) return;
+  for (const KeyHash key : keys) history_->add(key, session.arrival());
 }
 
 }  // namespace bruit::agent

@@ -148,7 +148,13 @@ class Daemon {
         return await_signal();
       }
       log_event(LogLevel::info, number == SIGTERM ? "stopping on SIGTERM" : "stopping on SIGINT");
-      stop();
+      if (std::exchange(is_stopping_, true)) {
+        stop();
+      } else {
+        drain_departed_clients(*server_, [this] {
+          if (!handover_) stop();
+        });
+      }
       await_signal();
     });
   }
@@ -191,6 +197,7 @@ class Daemon {
   std::optional<Server> server_;
   std::optional<MetricsEndpoint> metrics_;
   std::optional<Handover> handover_;
+  bool is_stopping_ = false;  // A signal has asked for it.
 };
 
 }  // namespace

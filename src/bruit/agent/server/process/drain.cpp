@@ -1,8 +1,10 @@
 #include "bruit/agent/server/process/drain.h"
 
+#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <memory>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "bruit/agent/server/server.h"
@@ -16,8 +18,33 @@ constexpr TurnClock::duration drain_time_max = std::chrono::seconds(1);
 // The next process may have a window. Linux delays an acknowledgement by up to 200 ms.
 constexpr TurnClock::duration drain_time_without_window = std::chrono::milliseconds(250);
 constexpr TurnClock::duration drain_poll_interval = std::chrono::milliseconds(1);
+constexpr TurnClock::duration departed_time_max = std::chrono::seconds(2);
+
+void await_departed(Server& server, std::vector<std::shared_ptr<Session>> left,
+                    TurnClock::time_point until, std::function<void()> done) {
+  std::erase_if(left, [](const auto& session) { return session->is_finishing(); });
+  if (left.empty() || TurnClock::now() >= until) return done();
+  // A read of pending keys ends the mesh's own wait for the first sync.
+  if (server.mesh().has_all_keys()) server.mesh().get({}, {.includes_pending = true});
+  const auto timer = std::make_shared<asio::steady_timer>(server.context(), drain_poll_interval);
+  timer->async_wait([&server, timer, left = std::move(left), until,
+                     done = std::move(done)](ErrorCode) mutable {
+    await_departed(server, std::move(left), until, std::move(done));
+  });
+}
 
 }  // namespace
+
+void drain_departed_clients(Server& server, std::function<void()> done) {
+  std::vector<std::shared_ptr<Session>> departed = server.sessions();
+  // The requests of a subscriber wait until it has read its messages.
+  std::erase_if(departed, [](const auto& session) {
+    return !session->state().subscriptions.empty() || !session->has_gone();
+  });
+  server.first_sync().admit_departed();
+  await_departed(server, std::move(departed), TurnClock::now() + departed_time_max,
+                 std::move(done));
+}
 
 void drain_subscribers(Server& server) {
   if (!server.is_durable()) return;
