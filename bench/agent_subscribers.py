@@ -30,20 +30,27 @@ def cpu_seconds(pid: int) -> float:
     return sum(int(each.read_text().split()[0]) for each in Path(f"/proc/{pid}/task").glob("*/schedstat")) / 1e9
 
 
-def exchange_of(command: str, channel: bytes) -> tuple[bytes, bytes]:
-    """Returns the request of a subscriber, and all that it must get."""
+def exchange_of(command: str, channel: bytes) -> tuple[bytes, bytes, bytes]:
+    """Returns the request of a subscriber, the reply, and the messages that it must get after the restart."""
     name = channel + b"*" if command == "psubscribe" else channel
     message = resp(b"pmessage", name, channel, b"x") if command == "psubscribe" else resp(b"message", channel, b"x")
     request = resp(command.encode(), name)
-    return request, b"*3" + request[2:] + b":1\r\n" + message * MESSAGES
+    return request, b"*3" + request[2:] + b":1\r\n", message * MESSAGES
 
 
 def measure(program: Path, command: str, count: int) -> float:
     with tempfile.TemporaryDirectory() as directory, contextlib.ExitStack() as stack:
         agent = Servers(str(program.resolve()), Path(directory), stack).agent("agent")
-        agent.stop()
-        agent.start()
         channels = [b"user:%06d" % number for number in range(count)]
+        with contextlib.ExitStack() as former:
+            for channel in channels:
+                subscriber = former.enter_context(socket.socket(socket.AF_UNIX))
+                subscriber.connect(agent.socket)
+                request, confirmation, _ = exchange_of(command, channel)
+                subscriber.sendall(request)
+                receive(subscriber, confirmation)
+            agent.stop()
+        agent.start()
         with socket.socket(socket.AF_UNIX) as publisher:
             publisher.connect(agent.socket)
             for _ in range(MESSAGES):
@@ -53,9 +60,9 @@ def measure(program: Path, command: str, count: int) -> float:
         for channel in channels:
             subscriber = stack.enter_context(socket.socket(socket.AF_UNIX))
             subscriber.connect(agent.socket)
-            request, expected = exchange_of(command, channel)
+            request, confirmation, messages = exchange_of(command, channel)
             subscriber.sendall(request)
-            subscribers.append((subscriber, expected))
+            subscribers.append((subscriber, confirmation + messages))
         for subscriber, expected in subscribers:
             receive(subscriber, expected)
         seconds = cpu_seconds(agent.process.pid) - before

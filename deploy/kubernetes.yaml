@@ -127,7 +127,6 @@ spec:
             - --socket=/run/bruit-agent/agent.sock
             - --client-listen=0.0.0.0:6379
             - --password-file=/etc/bruit-agent/password
-            - --restart-window=60s
             - --metrics-listen=0.0.0.0:7411
           ports:
             - name: peers

@@ -92,6 +92,8 @@ class DefaultWindow(WindowTest):
     def test_the_window_ends_and_a_short_retention_shortens_it(self) -> None:
         clock = Clock(self)
         agent = self.agent("a", "--retain-for", "100s", environment=clock.environment)
+        for _ in range(2):
+            self.messages(agent.client(), ("SUBSCRIBE", "t"))
         self.restart(agent)
         agent.publish(["earlier"])
         self.assertEqual(self.messages(agent.client(), ("SUBSCRIBE", "t")), ["earlier"])
@@ -131,6 +133,16 @@ class OtherUsers(AgentTest):
             (self.directory / name).chmod(0o644)
         agent.process.send_signal(signal.SIGHUP)
         wait_for(lambda: sum("keeping the previous" in line and "chmod" in line for line in self.lines("a.log")) == 2)
+
+    def test_export_closes_the_file_of_a_redirection(self) -> None:
+        agent = self.agent()
+        agent.call("SET", "session", "token")
+        (self.directory / "group").touch(0o640)
+        for words, mode in ("> new", 0o600), ("/dev/stdout > named", 0o600), (">> group", 0o640):
+            subprocess.run(["sh", "-c", f"bruit-agent export {words}"], cwd=self.directory, check=True,
+                           env=self.shell_environment(agent), timeout=PATIENCE, capture_output=True)
+            file = self.directory / words.split()[-1]
+            self.assertEqual((mode_of(file), "token" in file.read_text()), (mode, True), words)
 
     def test_keygen_closes_the_file_of_a_redirection(self) -> None:
         subprocess.run(["sh", "-c", '"$0" keygen > new.key', AGENT], cwd=self.directory, check=True, timeout=PATIENCE)

@@ -2,6 +2,7 @@
 import os
 import resource
 import subprocess
+import time
 import unittest
 from pathlib import Path
 
@@ -14,6 +15,7 @@ except ImportError:
     redis = None
 
 SUBSCRIBERS, CHANNELS = 10_000, 20_000
+REPEATED_SECONDS_MAX = 3  # A kill repeats no message that was read this long before it.
 
 
 def publish_to_each(agent: Agent, channels: list[str], message: str) -> None:
@@ -115,19 +117,31 @@ class ManySubscribers(WindowTest):
     def count_wrong(self, clients: list[Client], messages: list[str]) -> int:
         return sum(self.messages(client) != messages for client in clients)
 
-    def test_ten_thousand_subscribers_miss_nothing(self) -> None:
+    def check_returns(self, channels: list[str]) -> None:
+        """Each subscriber has one of the channels, and returns after an orderly stop and after a kill."""
         a, b = self.cluster("ab")
-        channels = numbered("user", SUBSCRIBERS)
-        clients = self.subscribe(b, channels)
-        publish_to_each(a, channels, "before")
-        wait_for(lambda: b.status()["retained_values"] == SUBSCRIBERS)
-        self.assertEqual(self.count_wrong(clients, ["before"]), 0)
-        b.stop()
-        for client in clients:
-            client.close()
-        publish_to_each(a, channels, "during")
-        b.start()
-        publish_to_each(a, channels, "after")
-        clients = self.subscribe(b, channels)
-        wait_for(lambda: b.status()["retained_values"] == 3 * SUBSCRIBERS)
-        self.assertEqual(self.count_wrong(clients, ["during", "after"]), 0)
+        published, clients, names = 0, self.subscribe(b, channels), list(dict.fromkeys(channels))
+        for end in b.stop, b.kill:
+            publish_to_each(a, names, "before")
+            b.wait_for_status(retained_values=published + len(names))
+            self.assertEqual(self.count_wrong(clients, ["before"]), 0)
+            if end == b.kill:
+                time.sleep(REPEATED_SECONDS_MAX)
+            end()
+            for client in clients:
+                client.close()
+            publish_to_each(a, names, "during")
+            b.start()
+            publish_to_each(a, names, "after")
+            clients = self.subscribe(b, channels)
+            published += 3 * len(names)
+            b.wait_for_status(retained_values=published)
+            self.assertEqual(self.count_wrong(clients, ["during", "after"]), 0, end.__name__)
+            newcomer = ("SUBSCRIBE", "other", channels[0]), ("UNSUBSCRIBE", channels[0])
+            self.assertEqual(self.messages(b.client(), *newcomer), [])
+
+    def test_ten_thousand_subscribers_with_a_channel_each_miss_nothing(self) -> None:
+        self.check_returns(numbered("user", SUBSCRIBERS))
+
+    def test_a_thousand_subscribers_of_one_channel_miss_nothing(self) -> None:
+        self.check_returns(["news"] * 1000)

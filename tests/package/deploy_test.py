@@ -23,7 +23,8 @@ class Deployment(unittest.TestCase):
         pods = [f"bruit-agent-{number}" for number in range(int(re.search(r"replicas: (\d+)", manifest)[1]))]
         service = r"name: (\S+)\nspec:\s+publishNotReadyAddresses: true\s+selector:\s+\S+/pod-name: \1\n"
         self.assertEqual(re.findall(service, manifest), pods)
-        self.assertIn("- --restart-window=", manifest)
+        # An explicit window would give new subscribers the messages that others have handled.
+        self.assertNotIn("--restart-window", manifest)
 
     def test_the_unit_keeps_the_socket_and_waits_as_long_as_the_manifest(self):
         unit = (ROOT / "src/bruit/agent/package/bruit-agent.service").read_text()

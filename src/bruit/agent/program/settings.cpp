@@ -173,8 +173,8 @@ constexpr auto settings = std::to_array<Setting>({
      "Close a connection that stalls in a request or a reply for this long", set_client_timeout},
     {"restart-window", "Clients", "DURATION", "",
      "For this long after a start, begin a client's first subscriptions with the messages and "
-     "keyspace events that the restart has held up (default: 60s, but not for XREAD or a new "
-     "agent)",
+     "keyspace events that the restart has held up (default: 60s, but only for as many "
+     "subscriptions as the restart has ended, and not for XREAD)",
      set_restart_window},
     {"refuse-flush", "Clients", "", "", "Refuse FLUSHDB and FLUSHALL, which empty every agent",
      [](Config& config, Text text) { config.refuses_flushes = switch_value(text); }},

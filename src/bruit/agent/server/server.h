@@ -21,6 +21,7 @@
 #include "bruit/agent/server/order/request_order.h"
 #include "bruit/agent/server/publishes.h"
 #include "bruit/agent/server/streams/streams.h"
+#include "bruit/agent/server/subscribers/places.h"
 #include "bruit/agent/server/turns.h"
 #include "bruit/mesh/mesh.h"
 
@@ -75,6 +76,7 @@ class Server {
   const Config& config() const { return config_; }
   mesh::Mesh& mesh() { return mesh_; }
   Channels& channels() { return channels_; }
+  Places& places() { return places_; }
   Streams& streams() { return streams_; }
   KeyspaceEvents& keyspace_events() { return keyspace_events_; }
   InputBudget& input_budget() { return input_budget_; }
@@ -101,6 +103,7 @@ class Server {
   std::size_t unread_bytes_ = 0;  // The sum of Session::counted_bytes().
   InputBudget input_budget_;
   Channels channels_;
+  Places places_{*this};
   KeyspaceEvents keyspace_events_;
   Streams streams_;
   Publishes publishes_;

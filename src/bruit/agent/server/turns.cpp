@@ -73,6 +73,7 @@ void Turns::run() {
   if (is_delivery_due_) {
     is_delivery_due_ = !server_.channels().deliver(TurnClock::now() + turn_share);
     server_.streams().wake_readers();
+    server_.places().note_messages();
   }
   has_lacked_time_ = !serve(Queue::pushes) || is_delivery_due_;
   serve(Queue::requests);

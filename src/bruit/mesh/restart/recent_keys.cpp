@@ -67,10 +67,11 @@ void RecentKeys::note_gap() {
   is_gap_due_ = true;
 }
 
-void RecentKeys::add_due_to(RestartRecord& record) const {
-  record.lacks_keys = is_gap_due_;
+void RecentKeys::add_due_to(RestartRecord& record, DueChanges due) const {
+  record.lacks_keys = due == DueChanges::all ? has_gap_ : is_gap_due_;
   for (const Change& change : changes_->all) {
-    if (change.sending == core::Sending::sent) continue;
+    if (change.sending == core::Sending::sent && due != DueChanges::all) continue;
+    if (change.sending == core::Sending::not_sent && due == DueChanges::owed) continue;
     record.keys.push_back({change.space, change.key, change.is_expiry});
   }
 }

@@ -14,6 +14,7 @@
 
 #include "bruit/core/feed/restart_window.h"
 #include "bruit/core/keys/row.h"
+#include "bruit/mesh/mesh.h"
 #include "bruit/mesh/restart/restart_record.h"
 
 namespace bruit::mesh::detail {
@@ -58,8 +59,7 @@ class RecentKeys {
   // About the memory of the changes.
   std::size_t bytes() const { return bytes_; }
 
-  // Adds the changes that no watch was sent, or that one is owed.
-  void add_due_to(RestartRecord& record) const;
+  void add_due_to(RestartRecord& record, DueChanges due) const;
   // Whether the result of add_due_to() may have changed since the previous call.
   bool take_is_modified() { return std::exchange(is_modified_, false); }
 

@@ -12,6 +12,8 @@ namespace {
 // thread encodes all of them for each write.
 constexpr Duration record_pause_min = std::chrono::milliseconds(250);
 constexpr Duration record_pause_per_key_byte = std::chrono::nanoseconds(100);
+// With WindowScope::peeks_after_restart, a crash repeats the events of the expiries of this time.
+constexpr Duration expiry_record_delay = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -24,6 +26,12 @@ Restart::Restart(const Options& options, const core::Member& member, const Topic
       keys_(options.restart_window > Duration::zero()) {
   if (options.data_dir.empty()) return;
   file_ = std::filesystem::absolute(options.data_dir / RestartRecord::file_name);
+  const std::uint64_t recorded_run = inherited && inherited->items ? inherited->items->run : 0;
+  for (const core::Feed::Run& run : feed.feed().runs()) {
+    if (run.number >= recorded_run && core::DueItems{.run = run.number}.describes(feed.feed())) {
+      previous_runs_.push_back(run.number);
+    }
+  }
   if (!keys_.is_open()) {
     // The record of an earlier, orderly stop would hide a crash of this process from the next one.
     std::error_code ignored;
@@ -122,28 +130,31 @@ void Restart::note_owed(const EndedReader& reader) {
 
 // Without a new record, a crash would repeat the events of all expiries since the last one.
 void Restart::note_expiry(core::Time now) {
-  stale_at_ = std::min(stale_at_, now + options_.restart_window / 2);
+  const Duration delay = is_for_all_readers() ? options_.restart_window / 2 : expiry_record_delay;
+  stale_at_ = std::min(stale_at_, now + delay);
 }
 
-RestartRecord Restart::make_record(core::DueItems items, core::Time now) const {
+RestartRecord Restart::make_record(core::DueItems items, DueChanges due, core::Time now) const {
   const core::keys::Lives& lives = member_.keys().state().table().lives();
   RestartRecord record{
       .items = std::move(items),
       .expired_until = lives.wall(std::min(member_.running_clock(now), lives.next_change()))};
-  keys_.add_due_to(record);
+  keys_.add_due_to(record, due);
   return record;
 }
 
 // The journal stores a change before any watch is sent it, and does not store that it was sent. A
 // process that crashes can therefore have owed changes that this record does not list.
 std::string Restart::encode_crash_record(core::Time now) const {
-  RestartRecord record = make_record(window_.after_crash(), now);
+  RestartRecord record = make_record(window_.after_crash(), DueChanges::unsent, now);
+  if (options_.restart_window == Duration::zero()) record.items.reset();
   record.lacks_keys = true;
   return encode_restart_record(record);
 }
 
 core::Time Restart::advance(core::Time now) {
-  if (options_.restart_window == Duration::zero()) return core::Time::max();
+  // A new member with the other scope has no window, but its successor has one.
+  if (options_.restart_window == Duration::zero() && is_for_all_readers()) return core::Time::max();
   if (window_.advance(feed_.feed(), now)) is_stale_ = true;
   if (keys_.is_open() && !window_.is_open(now)) keys_.close();
   if (keys_.take_is_modified()) is_stale_ = true;
@@ -192,7 +203,8 @@ void Restart::stop(std::uint64_t unread, core::Time now) {
   for (const auto& [selection, reader] : ended_) note_owed(reader);
   if (writing_.valid()) end_write(writing_.get());
   const core::DueItems items = window_.after_stop(feed_.feed(), unread, now);
-  end_write(store_restart_record(file_, encode_restart_record(make_record(items, now))));
+  end_write(
+      store_restart_record(file_, encode_restart_record(make_record(items, due_changes_, now))));
 }
 
 }  // namespace bruit::mesh::detail

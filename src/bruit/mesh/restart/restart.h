@@ -2,6 +2,7 @@
 // "from now" were sent, and keeps the RestartRecord on disk. It belongs to the member's thread.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
@@ -12,6 +13,7 @@
 #include <string_view>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "bruit/core/feed/restart_window.h"
 #include "bruit/core/member/member.h"
@@ -29,7 +31,13 @@ class Restart {
           core::RestartWindow window, const std::optional<RestartRecord>& inherited);
 
   void start(core::Time now) { window_.start(feed_.feed(), now); }
+  bool is_open(core::Time now) const { return window_.is_open(now); }
   RecentKeys& keys() { return keys_; }
+  // These two are the calls of Mesh.
+  void set_due_changes(DueChanges due) { due_changes_ = due; }
+  bool is_previous_run(std::uint64_t run) const {
+    return std::ranges::contains(previous_runs_, run);
+  }
 
   void note(Cursor cursor, core::Sending sending);
   // The member has reported the expiry of a key.
@@ -68,7 +76,7 @@ class Restart {
   void note_passed(TopicFeed::Place place, std::uint64_t end);
   void note_owed(const EndedReader& reader);
   void forget_old_readers(core::Time now);
-  RestartRecord make_record(core::DueItems items, core::Time now) const;
+  RestartRecord make_record(core::DueItems items, DueChanges due, core::Time now) const;
   std::string encode_crash_record(core::Time now) const;
   void continue_writing(core::Time now);
   void end_write(std::error_code error);
@@ -79,6 +87,8 @@ class Restart {
   std::filesystem::path file_;  // absolute; empty in memory
   core::RestartWindow window_;
   RecentKeys keys_;
+  DueChanges due_changes_ = DueChanges::unsent;
+  std::vector<std::uint64_t> previous_runs_;  // after which no run has stored items or a record
 
   std::multimap<Selection, EndedReader> ended_;  // A later reader of a selection replaces them.
   std::size_t ended_kept_ = 0;                   // its size after forget_old_readers()

@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <fstream>
 #include <sstream>
+#include <utility>
 
 #include "bruit/core/fnv.h"
 #include "bruit/journal/bytes.h"
@@ -18,13 +19,13 @@ constexpr std::uint64_t restart_record_version = 1;
 
 RestartRecord decode_restart_content(journal::Decoder in) {
   RestartRecord record;
-  record.items.run = in.number();
-  record.items.from = in.number();
+  core::DueItems items{.run = in.number(), .from = in.number()};
   for (std::uint64_t left = in.number(), end = 0; left > 0; --left) {
     const std::uint64_t first = end + in.number();
     end = first + in.number();
-    record.items.ranges.push_back({first, end});
+    items.ranges.push_back({first, end});
   }
+  if (items.run != 0) record.items = std::move(items);
   record.expired_until = Duration(in.signed_number());
   record.lacks_keys = in.number() != 0;
   while (!in.at_end()) {
@@ -58,9 +59,10 @@ std::error_code write_and_sync(const std::filesystem::path& path, int flags,
 
 std::string encode_restart_record(const RestartRecord& record) {
   journal::Encoder content;
-  content.number(record.items.run).number(record.items.from).number(record.items.ranges.size());
+  const core::DueItems items = record.items.value_or(core::DueItems());  // No run has the number 0.
+  content.number(items.run).number(items.from).number(items.ranges.size());
   std::uint64_t previous_end = 0;
-  for (const auto& [first, end] : record.items.ranges) {
+  for (const auto& [first, end] : items.ranges) {
     content.number(first - previous_end).number(end - first);
     previous_end = end;
   }
@@ -98,7 +100,7 @@ std::optional<RestartRecord> load_restart_record(const Options& options, const c
                     " is unreadable, damaged or of a later release. The restart window selects "
                     "the stored messages by their age, so subscribers may miss or repeat some.");
   }
-  if (record && !record->items.describes(feed)) record.reset();
+  if (record && record->items && !record->items->describes(feed)) record.reset();
   return record;
 }
 
@@ -110,6 +112,10 @@ std::error_code store_restart_record(const std::filesystem::path& file, std::str
   if (!error) return write_and_sync(file.parent_path(), O_RDONLY | O_DIRECTORY, {});
   ::unlink(temporary.c_str());
   return error;
+}
+
+std::error_code append_durably(const std::filesystem::path& file, std::string_view bytes) {
+  return write_and_sync(file, O_WRONLY | O_APPEND, bytes);
 }
 
 }  // namespace bruit::mesh::detail

@@ -26,9 +26,9 @@ struct RestartRecord {
     bool has_expired = false;
   };
 
-  core::DueItems items{};
-  std::vector<Key> keys{};   // whose latest change is due
-  bool lacks_keys = false;   // further changes may be due, whose keys are not listed
+  std::optional<core::DueItems> items{};  // empty if the process has had no window, and has crashed
+  std::vector<Key> keys{};                // whose latest change is due
+  bool lacks_keys = false;                // further changes may be due, whose keys are not listed
   Duration expired_until{};  // since 1970; the expiries before this time were reported as changes
 };
 
@@ -41,5 +41,7 @@ std::optional<RestartRecord> decode_restart_record(std::string_view bytes);
 std::optional<RestartRecord> load_restart_record(const Options& options, const core::Feed& feed);
 // Replaces the file atomically, and waits until that is durable.
 std::error_code store_restart_record(const std::filesystem::path& file, std::string_view bytes);
+// Appends to an existing file, and waits likewise.
+std::error_code append_durably(const std::filesystem::path& file, std::string_view bytes);
 
 }  // namespace bruit::mesh::detail

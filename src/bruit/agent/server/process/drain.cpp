@@ -27,10 +27,10 @@ void await_departed(Server& server, std::vector<std::shared_ptr<Session>> left,
   // A read of pending keys ends the mesh's own wait for the first sync.
   if (server.mesh().has_all_keys()) server.mesh().get({}, {.includes_pending = true});
   const auto timer = std::make_shared<asio::steady_timer>(server.context(), drain_poll_interval);
-  timer->async_wait([&server, timer, left = std::move(left), until,
-                     done = std::move(done)](ErrorCode) mutable {
-    await_departed(server, std::move(left), until, std::move(done));
-  });
+  timer->async_wait(
+      [&server, timer, left = std::move(left), until, done = std::move(done)](ErrorCode) mutable {
+        await_departed(server, std::move(left), until, std::move(done));
+      });
 }
 
 }  // namespace
@@ -72,6 +72,7 @@ void drain_subscribers(Server& server) {
     note_unsent_keyspace_events(server, *session);
     session->give_up_pushes();
   }
+  server.places().stop();
 }
 
 }  // namespace bruit::agent

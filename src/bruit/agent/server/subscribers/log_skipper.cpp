@@ -47,12 +47,9 @@ bool LogSkipper::add_matches(const mesh::Mesh& mesh, const TopicSet& patterns, s
 }
 
 bool LogSkipper::advance(const mesh::Mesh& mesh, Source& source, mesh::Cursor after) {
-  const mesh::Extent extent = mesh.measure(source.topic, {.after = after,
-                                                          .limit = 1,
-                                                          .skip_history = true,
-                                                          .space = source.space,
-                                                          .until = until_,
-                                                          .is_peek = true});
+  const mesh::Extent extent = mesh.measure(
+      source.topic,
+      {.after = after, .limit = 1, .space = source.space, .until = until_, .is_peek = true});
   source.next = extent.last;
   // The mesh holds a gap at the end of the log back for a moment, and it must not be skipped.
   if (extent.size() == 0 && extent.next.position < until_.position) until_ = extent.next;

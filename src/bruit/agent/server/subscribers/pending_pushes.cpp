@@ -24,6 +24,11 @@ void PendingPushes::Queue<Push>::forget_until(std::uint64_t received) {
   erase_oldest(items, count);
 }
 
+std::optional<mesh::Cursor> PendingPushes::earliest_message() const {
+  if (messages_.empty()) return std::nullopt;
+  return std::ranges::min(messages_.items, {}, &Queue<mesh::Cursor>::Item::push).push;
+}
+
 void PendingPushes::note_write(std::size_t bytes, std::size_t left, TurnClock::time_point now,
                                mesh::Mesh* mesh) {
   if (bytes == 0 || empty()) return;

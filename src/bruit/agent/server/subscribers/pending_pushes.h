@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -33,6 +34,8 @@ class PendingPushes {
   bool has_unwritten() const {
     return messages_.has_unwritten() || events_.has_unwritten() || reads_.has_unwritten();
   }
+  // The lowest cursor of the messages. It is linear in their number.
+  std::optional<mesh::Cursor> earliest_message() const;
   // See SocketBacklog::oldest(). It is as of the latest forget_received().
   TurnClock::time_point oldest_write() const { return backlog_.oldest(); }
 

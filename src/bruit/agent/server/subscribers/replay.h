@@ -5,6 +5,7 @@
 // already received that part of the log, and must not get it again.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,10 +17,11 @@ namespace bruit::agent {
 
 class Replay {
  public:
-  // Follows each such subscription. `behind` is the client's place in the log, and is empty if the
-  // client has received everything up to `delivered`. This call moves it back if necessary.
+  // Follows each such subscription, which begins after `start`. `behind` is the client's position
+  // in the log, and is empty if the client has received everything up to `delivered`. This call
+  // moves it back if necessary.
   void add(const mesh::Mesh& mesh, mesh::Space space, std::string_view name, bool is_pattern,
-           mesh::Cursor delivered, std::optional<mesh::Cursor>& behind);
+           mesh::Cursor start, mesh::Cursor delivered, std::optional<mesh::Cursor>& behind);
 
   // Whether only the new subscriptions read this place of the log.
   bool covers(mesh::Cursor cursor) const { return cursor <= until_; }
@@ -32,6 +34,8 @@ class Replay {
  private:
   mesh::Cursor until_;     // the older subscriptions have received this much
   SubscribedNames names_;  // of the new subscriptions
+  // The start of each of `names_`: channels, sharded channels and patterns.
+  std::array<TopicMap<mesh::Cursor>, 3> starts_;
 };
 
 }  // namespace bruit::agent
