@@ -198,3 +198,17 @@ class AbandonedWrites(AgentTest):
         self.assertEqual(pooled.read(), "+OK")
         agent.wait_for_clients(2)
         self.assertEqual(agent.call("GET", "k"), "new")
+
+    def test_a_write_in_the_queue_of_the_listener_follows_one_that_was_given_up(self) -> None:
+        agent = self.agent()
+        pooled = self.send(agent, [])
+        agent.process.send_signal(signal.SIGSTOP)
+        os.waitpid(agent.process.pid, os.WUNTRACED)
+        agent.client().close()  # The agent then accepts before it reads.
+        for value in "first", "retry":
+            client = pooled if value == "first" else agent.client()
+            client.send("SET", "k", value)
+            client.close()
+        agent.process.send_signal(signal.SIGCONT)
+        agent.wait_for_clients(1)
+        self.assertEqual(agent.call("GET", "k"), "retry")

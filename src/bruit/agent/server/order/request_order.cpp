@@ -57,6 +57,12 @@ RequestOrder::RequestOrder(std::size_t key_room)
     : history_(std::make_shared<WriteHistory>(
           std::max(remembered_keys_min, key_room / key_bytes_per_remembered_key))) {}
 
+std::shared_ptr<const RequestOrder::Wait> RequestOrder::mark_queue() {
+  std::shared_ptr<const Wait> mark = queue_mark();
+  if (!mark) queue_mark_ = mark = std::make_shared<Wait>(*this);
+  return mark;
+}
+
 void RequestOrder::note_writes(const Session& session, std::span<const KeyHash> keys) {
   if (!has_waits()) return;
   for (const KeyHash key : keys) history_->add(key, session.arrival());

@@ -86,8 +86,14 @@ class RequestOrder {
   // The present request of `session` has written or deleted these keys.
   void note_writes(const Session& session, std::span<const KeyHash> keys);
 
+  // A client has given up in the queue of the listener. The result precedes its wait, and the
+  // session keeps it until its first read. queue_mark() returns it meanwhile, and otherwise null.
+  std::shared_ptr<const Wait> mark_queue();
+  std::shared_ptr<const Wait> queue_mark() const { return queue_mark_.lock(); }
+
  private:
   std::shared_ptr<WriteHistory> history_;  // not null
+  std::weak_ptr<const Wait> queue_mark_;
 };
 
 }  // namespace bruit::agent
