@@ -78,6 +78,10 @@ class MemberCluster {
   };
   // Sees every message that is sent, and returns whether it is lost.
   std::function<bool(const std::string& from, const Send&)> loses = loses_nothing;
+  // Returns when a message that is sent now enters its link. TCP holds messages during an outage.
+  std::function<Time(const std::string& from, const std::string& to)> held_until =
+      [](auto&, auto&) { return Time(); };
+  Duration latency = 5ms;
   std::map<std::string, std::vector<std::string>> names;  // with their addresses
   Time now{1000h};
   bool has_wall_clocks = true;  // otherwise a member starts in 1970
@@ -189,8 +193,6 @@ class MemberCluster {
   }
 
  private:
-  static constexpr Duration latency = 5ms;
-
   bool step(Time end) {
     Time next = events_.empty() ? Time::max() : events_.begin()->first;
     const std::string* due = nullptr;
@@ -291,7 +293,8 @@ class MemberCluster {
     const bool is_open = route != sender.routes.end() && processes_.contains(route->second) &&
                          member(route->second).self() == send.to;
     const std::string to(is_open ? route->second : sender.member->address_of(send.to));
-    events_.emplace(now + latency, [this, from, to, send, id = sender.member->self()] {
+    const Time arrives = std::max(now, held_until(from, to)) + latency;
+    events_.emplace(arrives, [this, from, to, send, id = sender.member->self()] {
       if (from == to || !connects(from, to) || member(to).self() != send.to) return;
       processes_.at(to).routes[id] = from;
       call(to, [&](Member& at, auto& out) { at.receive(id, send.message, now, out); });

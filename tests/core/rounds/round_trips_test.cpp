@@ -120,6 +120,13 @@ TEST(RoundTrip, TwoOutliersOfOneTroubleAreOne) {
   EXPECT_EQ(round_trip.smoothed(), milliseconds(100));
 }
 
+TEST(RoundTrip, ThreeEqualSamplesOfOneTroubleAreNoNewLatency) {
+  Measured it;
+  it.add({10, 10, 10, 10});
+  for (int i = 0; i < 3; ++i) it.round_trip.add(it.now, it.now + seconds(2), {});
+  EXPECT_EQ(it.round_trip.smoothed(), milliseconds(10));
+}
+
 TEST(RoundTrip, TwoOutliersOneAfterTheOtherAreANewLatency) {
   Measured up;
   for (int i = 0; i < 10; ++i) up.add(milliseconds(100));

@@ -452,6 +452,7 @@ void Member::submit_values(Time now, Output& output) {
 
 void Member::confirm_values(std::size_t count, Time now, Output& output) {
   std::uint64_t position = feed_.end();
+  if (count > 0) hub_check_at_ = now + keys::timing::hub_check_delay;
   node_.confirm(count, now, outbox_);
   absorb(now, output);
   for (; count > 0 && position < feed_.end(); ++position) {

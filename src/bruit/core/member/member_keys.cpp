@@ -105,6 +105,16 @@ void Member::settle_log_targets(Time now, Output& output) {
   }
 }
 
+// A hub confirms a key or a value before it knows that its followers have it. If the hub fails
+// before it has noticed a broken link, only the writer has a reason to find out.
+void Member::check_hub(Time now, Output& output) {
+  if (now < hub_check_at_) return;
+  hub_check_at_ = Time::max();
+  if (node_.unreplicated_bytes() > 0) return;  // F8 polls the hub
+  node_.synchronize(node_.status(now).hub, now, outbox_);
+  absorb(now, output);
+}
+
 void Member::settle_keys(Time now, Output& output) {
   if (!is_durable_ && keys_.writer().staged() > 0) {
     keys_.begin_write(running_clock(now));
@@ -112,9 +122,10 @@ void Member::settle_keys(Time now, Output& output) {
   }
   complete_key_calls(decided_keys_, Completion::Outcome::published, output);
   settle_log_targets(now, output);
+  check_hub(now, output);
   describe_cluster_to_keys(now);
   const Time tick_at = keys_.tick(running_clock(now));
-  keys_at_ = tick_at == Time::max() ? tick_at : tick_at + suspended_;
+  keys_at_ = std::min(tick_at == Time::max() ? tick_at : tick_at + suspended_, hub_check_at_);
   // The fast path finds out whether a silent neighbour has failed, and then changes the tree.
   for (const NodeId peer : std::exchange(key_effects_.silent, {})) {
     node_.synchronize(peer, now, outbox_);
@@ -158,7 +169,9 @@ void Member::end_key_write(WriteResult result, Time now, Output& output) {
   using enum Completion::Outcome;
   keys_at_ = now;
   if (result == WriteResult::durable) {
-    decided_keys_ += keys_.confirm_write(running_clock(now));
+    const std::size_t confirmed = keys_.confirm_write(running_clock(now));
+    if (confirmed > 0) hub_check_at_ = now + keys::timing::hub_check_delay;
+    decided_keys_ += confirmed;
     complete_key_calls(decided_keys_, published, output);
     return;
   }

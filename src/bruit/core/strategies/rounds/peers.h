@@ -1,4 +1,4 @@
-// Peers: failure detection and the choice of the hub, rules P1 to P8 of rounds.h.
+// Peers: failure detection and the choice of the hub, rules P1 to P9 of rounds.h.
 //
 // It decides to whom the node sends requests; the kernel sends them.
 #pragma once
@@ -12,6 +12,7 @@
 #include "bruit/core/ranking.h"
 #include "bruit/core/strategies/rounds/layout.h"
 #include "bruit/core/strategies/rounds/messages.h"
+#include "bruit/core/strategies/rounds/outage_filter.h"
 #include "bruit/core/strategies/rounds/planner.h"
 #include "bruit/core/strategies/rounds/round_trips.h"
 
@@ -56,6 +57,8 @@ struct Peer {
   Replies replies = Replies::small;
   Gather gather = Gather::confirmed;
   Time awaited_since{};  // while `reply_due` runs: when the request that started it was sent
+  OutageFilter outages{};
+  bool has_requested = false;  // since it last changed its hub or was suspected
 
   bool is_suspected() const { return health == Health::suspected; }
   bool follows() const { return role != Role::independent; }
@@ -105,6 +108,8 @@ class Peers {
   // It then sends no further scatter to that peer. A stall of the whole network makes every node
   // such a root, and their scatters would leave a backlog that is quadratic in the nodes.
   bool is_recruiting(const Peer& peer) const;
+  // Whether the peer is a root that this node's hub cannot reach, and polls this node (P7).
+  bool is_bridge_for(NodeId node, const Peer& peer) const;
   // Whether a peer may lack entries of this node, as far as the timers show.
   bool is_unsettled() const;
 
@@ -113,7 +118,7 @@ class Peers {
   void on_exchange(NodeId from, const anti_entropy::Exchange& exchange, Time now);
   void on_request_sent(NodeId to, Time now);
   void on_unreachable(const Shared<std::vector<NodeId>>& reported);
-  void on_news(Time now) { state_.news_at = now; }
+  void on_news(Time now);
   // A gather of a served peer has brought new entries; a scatter or an exchange has confirmed it.
   void on_new_gather(NodeId from) { entry(from).gather = Peer::Gather::awaits_scatter; }
   void on_gather_confirmed(NodeId to) { entry(to).gather = Peer::Gather::confirmed; }
@@ -137,6 +142,7 @@ class Peers {
   void for_each_candidate(Visit&& visit) const;
   Peer& entry(NodeId node);  // adds the peer if it is unknown
   void await_first_scatter(Time now);
+  void measure(Peer& peer, Time echo, Duration held, Time now);
   bool is_suspected(NodeId node) const;
   void presume_followers(std::uint32_t first, std::uint32_t count);
   Time reply_expected_by(const Peer& peer) const;

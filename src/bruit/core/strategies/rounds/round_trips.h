@@ -30,7 +30,10 @@ class RoundTrip {
       counted_at_ = arrived;
       return;
     }
-    if (is_steady(sample)) return;
+    // Messages that left together and were held up give equal samples, but show no steady latency.
+    const bool is_held_up_too =
+        doubted_ && sample > smoothed_ && arrived - doubted_->arrived < timing::rtt_outlier_slack;
+    if (!is_held_up_too && is_steady(sample)) return;
     spread_ += (std::min(distance(sample, smoothed_), 2 * smoothed_) - spread_) / 4;
     if (distance(sample, smoothed_) <= 4 * deviation_ + timing::rtt_outlier_slack) {
       note_normal();
