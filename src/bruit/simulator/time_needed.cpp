@@ -8,6 +8,7 @@
 #include "bruit/core/roster/node.h"
 #include "bruit/core/strategies/grid_tree.h"
 #include "bruit/core/strategies/rounds/layout.h"
+#include "bruit/core/timing.h"
 #include "bruit/simulator/invariants/membership.h"
 #include "bruit/simulator/members/cluster_options.h"
 #include "bruit/workbench/network/latency_matrix.h"
@@ -81,6 +82,12 @@ void allow_keys(const SimulationOptions& options, Expectations& expectations) {
   }
   expectations.idle_rate =
       expectations.idle_rate.value_or(0) + 2 / std::chrono::duration<double>(interval).count();
+}
+
+// A member that misses an entry, because another message has overtaken it, requests the entry. It
+// may first have to wait for a timeout after its previous request.
+Duration time_of_repair(const TestOptions& test) {
+  return times(4, late_hop(test)) + core::timing::timeout_slack;
 }
 
 // Counts the messages between nodes that are sent during the load.
@@ -188,6 +195,9 @@ Expectations expectations_of(const SimulationOptions& options) {
     expectations.late_value = 2 * std::min(longest, options.strategy.rounds.budget.worst);
     expectations.has_ample_capacity =
         options.test.environment.capacity > 0 && !expectations.drain && has_ample_capacity(options);
+    if (!expectations.calm_latency && options.test.environment.capacity == 0) {
+      expectations.calm_latency = longest_way(options) + time_of_repair(options.test);
+    }
   }
   return expectations;
 }

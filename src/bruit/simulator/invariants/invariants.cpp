@@ -47,6 +47,7 @@ Invariants::Invariants(const TestOptions& options, const Expectations& expectati
       has_journals_(options.environment.journal_sync.has_value()),
       deliveries_(options.load.nodes.size(), expectations.retention),
       congestion_(options),
+      has_slow_keys_(options.load.keys && options.environment.random_options),
       nodes_(options.load.nodes.size()),
       live_(static_cast<std::uint32_t>(options.load.nodes.size())) {
   const bool tracks_components =
@@ -54,6 +55,7 @@ Invariants::Invariants(const TestOptions& options, const Expectations& expectati
   if (!scenario.faults.empty() && tracks_components) faults_.emplace(options);
   if (is_open_cluster(options)) members_.emplace(names_);
   if (members_ && options.load.keys) keys_.emplace(names_, *members_);
+  if (members_ && expectations.calm_latency) lateness_.emplace(options, *expectations.calm_latency);
 }
 
 void Invariants::rely_on_clients() {
@@ -116,6 +118,7 @@ void Invariants::on_visible(std::uint32_t node, ElementId id, Time now) {
   }
   cause(now);
   element.last_visible = last_delivery_ = now;
+  if (!has_slow_keys_) check_lateness(node, id, now);
   if (!take(node, element, now)) {
     violated(Invariant::no_duplication, now,
              fmt::format("{} delivered a value twice", names_[node]));
@@ -126,6 +129,18 @@ void Invariants::on_visible(std::uint32_t node, ElementId id, Time now) {
     if (id >= state.since.size()) state.since.resize(id + 1, Time::max());
     state.since[id] = now;
   }
+}
+
+void Invariants::check_lateness(std::uint32_t node, ElementId id, Time now) {
+  if (!lateness_) return;
+  const std::optional<Duration> took = lateness_->latency_of(id, now);
+  report_.calm_latency = std::max(report_.calm_latency, took);
+  if (!took || *took <= lateness_->limit()) return;
+  violated(Invariant::budget, now,
+           fmt::format("a value took {} to reach {}, although no fault had been active for {}; "
+                       "expected within {}",
+                       text_of(*took), names_[node], text_of(LatenessCheck::calm_after),
+                       text_of(lateness_->limit())));
 }
 
 void Invariants::on_node_start(std::uint32_t node, bool remembers, Time /*now*/) {
@@ -157,6 +172,9 @@ void Invariants::on_durable(std::uint32_t node, ElementId id, Time, Time) {
 void Invariants::on_member(std::uint32_t node, const MemberEvent& event, Time now) {
   if (keys_) keys_->on_event(node, event, now);
   if (members_) members_->on_event(node, event, now);
+  if (lateness_) lateness_->on_member(event, now);
+  const auto* delivered = std::get_if<member_event::Delivered>(&event);
+  if (delivered != nullptr && has_slow_keys_) check_lateness(node, delivered->value, now);
   const bool reverts = std::holds_alternative<member_event::Reverted>(event);
   if (reverts || std::holds_alternative<member_event::Stopped>(event)) forget(node, false);
   if (reverts || std::holds_alternative<member_event::Started>(event)) {
@@ -250,6 +268,7 @@ void Invariants::on_fault(const Fault& fault, Time now) {
     if (faults_->concerns_components(fault)) end_stretch(now);
     faults_->apply(fault, now);
   }
+  if (lateness_) lateness_->on_fault(fault, now);
   had_fault_ = true;
   // Over as soon as it has struck, or when the copy arrives.
   const auto* doubled = std::get_if<DoubleMessage>(&fault);
@@ -288,6 +307,7 @@ void Invariants::revive(std::uint32_t node) {
 }
 
 void Invariants::on_stall_over(const StallLinks&, Time now) {
+  if (lateness_) lateness_->on_stall_over(now);
   if (faults_) {
     end_stretch(now);
     faults_->end_stall(now);
@@ -297,6 +317,7 @@ void Invariants::on_stall_over(const StallLinks&, Time now) {
 }
 
 void Invariants::on_faults_over(Time now) {
+  if (lateness_) lateness_->on_faults_over(now);
   if (faults_) {
     end_stretch(now);
     if (!faults_->is_faulty()) return;

@@ -13,7 +13,8 @@
 //                       the last fault ended are everywhere soon after that
 //   component progress  while nodes are cut off, dead or frozen: what one node has, all soon have
 //                       that it can still reach, through others if need be, in both directions
-//   budget              without faults, a value is everywhere soon after its acknowledgement
+//   budget              without faults, a value is everywhere soon after its acknowledgement. In an
+//                       open cluster that also holds some time after a fault (lateness.h)
 //   silence             soon after the last broadcast, arrival or fault the cluster is idle, and
 //                       its traffic stays within the idle rate
 //   bounds              what a node keeps for others stays below its limit, and so does the number
@@ -42,6 +43,7 @@
 #include "bruit/checkers/history/cluster.h"
 #include "bruit/simulator/invariants/congestion.h"
 #include "bruit/simulator/invariants/delivery_log.h"
+#include "bruit/simulator/invariants/lateness.h"
 #include "bruit/simulator/invariants/members/key_checker.h"
 #include "bruit/simulator/invariants/members/member_checker.h"
 #include "bruit/workbench/faults/fault_state.h"
@@ -80,6 +82,9 @@ struct Expectations {
   bool has_ample_capacity = false;
   // A value that takes longer to reach every node counts for InvariantReport::late_after_last_heal.
   std::optional<Duration> late_value{};
+  // How long a value may take to reach a member of a calm open cluster. If it is unset, a
+  // simulation derives it from the budget, unless the network has a capacity.
+  std::optional<Duration> calm_latency{};
 };
 
 struct InvariantReport {
@@ -112,6 +117,8 @@ struct InvariantReport {
   // with the broadcast of the last value that exceeded Expectations::late_value.
   std::optional<Duration> congested_after_last_heal{};
   std::optional<Duration> late_after_last_heal{};
+  // The longest that a value took to reach a member of a calm open cluster. Nothing if none did.
+  std::optional<Duration> calm_latency{};
 
   std::uint64_t total() const;
 };
@@ -197,6 +204,7 @@ class Invariants final : public EventLog {
   void check_idle_traffic(Time now);
   Time calm_since(Time now) const { return last_heal_.value_or(started_at_.value_or(now)); }
   void check_congestion(Time now);
+  void check_lateness(std::uint32_t node, ElementId id, Time now);
   void violated(Invariant invariant, Time now, std::string what);
   bool continues_last_read(std::uint32_t node, const ElementList& list);
   void check_read(std::uint32_t node, const ElementList& list, Time now);
@@ -232,6 +240,10 @@ class Invariants final : public EventLog {
   std::optional<KeyChecker> keys_;        // with LoadOptions::keys
   MemberChecker::Report of_members_;
   CongestionCheck congestion_;
+  std::optional<LatenessCheck> lateness_;  // with Expectations::calm_latency
+  // Random limits can make keys take any time, and values wait for them. A value then counts as
+  // having arrived when the log takes it.
+  bool has_slow_keys_;
   std::vector<Element> elements_;
   std::vector<Node> nodes_;
   std::uint32_t live_;
