@@ -29,6 +29,23 @@ TEST(LineBuffer, ALineIsReturnedWhenItIsWhole) {
   EXPECT_EQ(buffer.take_rest(), std::nullopt);
 }
 
+TEST(LineBuffer, ALineBeyondTheLimitIsSkippedInPiecesOfAnySize) {
+  const std::string bytes = "1234\n12345\nab\n" + std::string(100, 'x') + "\n\n123456";
+  for (std::size_t piece = 1; piece <= bytes.size(); ++piece) {
+    LineBuffer buffer(4);
+    std::vector<std::string> seen;
+    for (std::size_t at = 0; at < bytes.size(); at += piece) {
+      ASSERT_LE(buffer.prepare(piece).size(), 4 + piece);
+      give(buffer, std::string_view(bytes).substr(at, piece));
+      while (const auto line = buffer.next_line()) seen.emplace_back(*line);
+    }
+    EXPECT_EQ(seen, (std::vector<std::string>{"1234", "ab", ""})) << piece;
+    EXPECT_EQ(buffer.take_rest(), std::nullopt);
+    EXPECT_EQ(buffer.take_skipped_count(), 3U);
+    EXPECT_EQ(buffer.take_skipped_count(), 0U);
+  }
+}
+
 TEST(LineBuffer, LinesOfAnyLengthInPiecesOfAnySizeComeOutAsTheyWentIn) {
   EXPECT_TRUE(rc::check([](const std::vector<std::string>& texts, std::uint8_t piece) {
     std::vector<std::string> lines;

@@ -90,6 +90,16 @@ TEST(Program, TheLastLineNeedsNoLineBreakAndItsAnswerIsWrittenBeforeTheEnd) {
   EXPECT_THAT(node.rest(), HasSubstr("read_ok"));
 }
 
+TEST(Program, ALineBeyondTheLimitIsSkippedWithAWarning) {
+  Child node("broadcast-3a");
+  node.give(std::string(std::size_t{65} << 20U, 'x'));
+  node.give(init);
+  EXPECT_EQ(node.line(), init_ok);
+  node.close_input();
+  EXPECT_EQ(node.wait(), 0);
+  EXPECT_THAT(node.errors(), HasSubstr("skipping a line of stdin that is longer than 64 MiB"));
+}
+
 TEST(Program, LinesOfAMegabyteAreHandled) {
   const std::string text(1'000'000, 'x');
   Child node("broadcast-3b");

@@ -26,23 +26,28 @@ std::span<char> LineBuffer::prepare(std::size_t size) {
     scanned_ -= begin_;
     end_ -= begin_;
     begin_ = 0;
-    if (bytes_.size() - end_ < size) bytes_.resize(std::max(end_ + size, 2 * bytes_.size()));
+    if (bytes_.size() - end_ < size) {
+      const std::size_t wanted =
+          std::max(end_ + size, std::min(2 * bytes_.size(), line_size_max_ + size));
+      bytes_.reserve(wanted);  // resize() alone would double the capacity
+      bytes_.resize(wanted);
+    }
   }
   return std::span(bytes_).subspan(end_);
 }
 
 std::optional<std::string_view> LineBuffer::next_line() {
-  const char* data = bytes_.data();
-  const void* found =
-      end_ == scanned_ ? nullptr : std::memchr(data + scanned_, '\n', end_ - scanned_);
-  if (found == nullptr) {
-    scanned_ = end_;
-    return std::nullopt;
+  const std::string_view bytes(bytes_.data(), end_);
+  while (scanned_ < end_) {
+    scanned_ = std::min(bytes.find('\n', scanned_), end_);
+    const std::string_view line = bytes.substr(begin_, scanned_ - begin_);
+    if (line.size() > line_size_max_ && !std::exchange(is_skipping_, true)) ++skipped_;
+    if (scanned_ == end_) break;
+    begin_ = ++scanned_;
+    if (!std::exchange(is_skipping_, false)) return without_carriage_return(line);
   }
-  const auto line_end = static_cast<std::size_t>(static_cast<const char*>(found) - data);
-  const std::string_view line(data + begin_, line_end - begin_);
-  begin_ = scanned_ = line_end + 1;
-  return without_carriage_return(line);
+  if (is_skipping_) begin_ = end_;
+  return std::nullopt;
 }
 
 std::optional<std::string_view> LineBuffer::take_rest() {

@@ -1,7 +1,8 @@
 // LineBuffer: bytes in, in pieces of any size; whole lines out.
 //
-// A line may have any length; the buffer grows to hold the longest one and gives a large block back
-// when it is empty again. Each byte is looked at once, however small the pieces are.
+// The buffer grows to hold the longest line and gives a large block back when it is empty again. It
+// skips a line beyond its limit without keeping it. Each byte is looked at once, however small the
+// pieces are.
 #pragma once
 
 #include <cstddef>
@@ -9,12 +10,19 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace bruit::maelstrom {
 
 class LineBuffer {
  public:
+  // The workbench accepts no longer line from a node either.
+  static constexpr std::size_t default_line_size_max = std::size_t{64} << 20U;
+
+  explicit LineBuffer(std::size_t line_size_max = default_line_size_max)
+      : line_size_max_(line_size_max) {}
+
   // Room for at least `size` more bytes. Write into the front of it and call commit(). Views that
   // next_line() returned are no longer valid.
   std::span<char> prepare(std::size_t size);
@@ -29,9 +37,15 @@ class LineBuffer {
   // one.
   std::optional<std::string_view> take_rest();
 
+  // How many overlong lines next_line() has begun to skip since the previous call.
+  std::size_t take_skipped_count() { return std::exchange(skipped_, 0); }
+
  private:
   static constexpr std::size_t keep_ = 256 * 1024;  // an empty buffer larger than this is freed
 
+  std::size_t line_size_max_;
+  std::size_t skipped_ = 0;
+  bool is_skipping_ = false;  // the bytes up to the next line break belong to an overlong line
   std::vector<char> bytes_;
   std::size_t begin_ = 0;    // first byte not yet returned
   std::size_t scanned_ = 0;  // no line break in [begin_, scanned_)

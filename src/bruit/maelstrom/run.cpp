@@ -207,6 +207,7 @@ class StdioLoop {
     do {
       while (!stopping_ && !backlog()) {
         const auto line = lines_.next_line();
+        if (lines_.take_skipped_count() > 0) warn_of_long_line();
         if (!line) break;
         handle(*line);
       }
@@ -228,6 +229,11 @@ class StdioLoop {
     const auto start = Clock::now();
     process_.receive(line, to_time(start));
     if (!starts) warn_if_slow(start, line);
+  }
+
+  void warn_of_long_line() const {
+    log()(LogLevel::warning, "skipping a line of stdin that is longer than " +
+                                 std::to_string(LineBuffer::default_line_size_max >> 20U) + " MiB");
   }
 
   // Everything runs in one thread, so a handler that blocks is everybody's delay.
