@@ -599,6 +599,7 @@ Evidence evidence_of(const Engine& engine, const CheckerResults& checked) {
 std::vector<std::string> violation_kind_names() {
   namespace kinds = finding_kinds;
   std::vector<std::string> names = breach_names();
+  names.emplace_back(kinds::sanitizer_report);
   for (const std::string_view kind : {kinds::lost_value,       kinds::wrong_echo,
                                       kinds::duplicate_id,     kinds::wrong_sum,
                                       kinds::not_linearizable, kinds::no_success,
@@ -622,6 +623,7 @@ std::vector<std::string> violation_kind_names() {
 std::vector<std::string> warning_kind_names() {
   std::vector<std::string> names = breach_names();
   namespace kinds = finding_kinds;
+  names.emplace_back(kinds::sanitizer_report);
   for (const std::string_view kind :
        {kinds::load_failed, kinds::service_exit, kinds::clean_exit, kinds::dead_service,
         kinds::idle_connection, kinds::storm, kinds::check_repeated}) {

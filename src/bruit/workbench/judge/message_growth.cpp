@@ -77,7 +77,8 @@ MessageGrowth::TypeCount MessageGrowth::most_frequent() const {
   return most;
 }
 
-std::optional<Verdict::Finding> MessageGrowth::finding(const Engine& engine) const {
+std::optional<Verdict::Finding> MessageGrowth::finding(const Engine& engine,
+                                                       bool is_explained) const {
   const std::optional<EarlyEnd>& end = engine.early_end();
   if ((end && end->kind == EarlyEnd::Kind::failure) || by_type_.empty()) return std::nullopt;
   const std::string type = most_frequent().type;
@@ -97,12 +98,17 @@ std::optional<Verdict::Finding> MessageGrowth::finding(const Engine& engine) con
   const bool is_growing = !end || last_rate >= runaway_growth_min * first_rate;
   std::string text = fmt::format("The nodes sent {} messages of the type `{}` in {:.3f} s",
                                  series.count, type, seconds_of(engine.now() - samples.front()));
-  text += is_growing ? fmt::format(
-                           ", and their rate grew from {:.0f} to {:.0f} per second. Check for a "
-                           "timer that is started again without being cancelled, and for a "
-                           "message that causes several others.",
-                           first_rate, last_rate)
-                     : ". Check whether the nodes pass it on or retransmit it without a delay.";
+  if (is_growing) {
+    text += fmt::format(", and their rate grew from {:.0f} to {:.0f} per second", first_rate,
+                        last_rate);
+  }
+  text += '.';
+  if (!is_explained) {
+    text += is_growing
+                ? " Check for a timer that is started again without being cancelled, and for "
+                  "a message that causes several others."
+                : " Check whether the nodes pass it on or retransmit it without a delay.";
+  }
   return Verdict::Finding{
       .kind = std::string(is_growing ? finding_kinds::runaway : finding_kinds::many_messages),
       .severity = end ? Severity::doubt : Severity::note,

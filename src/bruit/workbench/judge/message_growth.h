@@ -27,8 +27,8 @@ class MessageGrowth final : public EventLog {
   // A finding if the test had far more messages of one type than its operations explain. If it was
   // stopped, that is a doubt of the kind `runaway` if their rate grew, and else `many-messages`. If
   // it ran to its end, it is a note of the kind `runaway`, and only if they grew exponentially
-  // and did not subside.
-  std::optional<Verdict::Finding> finding(const Engine& engine) const;
+  // and did not subside. It suggests causes unless another finding has the cause.
+  std::optional<Verdict::Finding> finding(const Engine& engine, bool is_explained = false) const;
 
  private:
   struct Series {

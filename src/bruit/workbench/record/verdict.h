@@ -48,6 +48,7 @@ inline constexpr std::string_view runaway = "runaway";
 inline constexpr std::string_view many_messages = "many-messages";
 inline constexpr std::string_view interrupted = "interrupted";
 inline constexpr std::string_view traceback = "traceback";
+inline constexpr std::string_view sanitizer_report = "sanitizer-report";
 inline constexpr std::string_view disk_event = "disk-event";
 inline constexpr std::string_view check_failed = "check-failed";
 inline constexpr std::string_view load_failed = "load-failed";

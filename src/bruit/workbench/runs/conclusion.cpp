@@ -40,8 +40,9 @@ class Conclusion {
         store_(store),
         recording_(recording),
         programs_(observed.programs),
-        record_(observed.record) {
-    if (observed.endless_retries) observations_.push_back(*observed.endless_retries);
+        record_(observed.record),
+        early_retries_(observed.early_retries),
+        endless_retries_(observed.endless_retries) {
     if (!observed.second_run_differs) return;
     observations_.push_back({.kind = "not-repeated",
                              .severity = engine_.early_end() ? Severity::note : Severity::doubt,
@@ -68,7 +69,8 @@ class Conclusion {
     const TestOptions& options = engine_.options();
     CheckerResults checked = check_run(engine_);
     if (simulated != nullptr) find_dead(checked.workload.set_full, *simulated);
-    const std::vector<Finding> conduct = find_conduct(checked);
+    std::vector<Finding> conduct = find_conduct(checked);
+    observe_retries(checked, conduct);
     Policy policy = policy_of(options.policy);
     policy.is_complete =
         options.policy.complete && (simulated == nullptr || !simulated->runs_strategy);
@@ -128,11 +130,44 @@ class Conclusion {
     return findings;
   }
 
+  // A timeout below the round trip explains the other signs of too many messages, whose advice
+  // would mislead.
+  void observe_retries(const CheckerResults& checked, std::vector<Finding>& conduct) {
+    if (early_retries_ && early_retries_->may_be_gossip) {
+      const SeriesChallenge* const challenge = find_in_series(recording_.challenge);
+      const Headline headline = headline_of(checked, checked.workload.validity);
+      const bool has_missed =
+          challenge != nullptr && !missed_limits(headline, challenge->limits).empty();
+      if (engine_.early_end() || (headline.lost == 0 && !has_missed)) early_retries_.reset();
+    }
+    if (early_retries_) {
+      observations_.push_back(early_retries_->note);
+      std::erase_if(conduct,
+                    [](const Finding& each) { return each.conduct == Conduct::message_storm; });
+    } else if (endless_retries_) {
+      observations_.push_back(*endless_retries_);
+    }
+  }
+
+  void observe_sanitizers(const SanitizerReports& reports) {
+    if (!reports.first()) return;
+    const TestOptions& options = engine_.options();
+    const bool fails =
+        options.policy.strict ||
+        std::ranges::contains(options.policy.fails_on, finding_kinds::sanitizer_report);
+    observations_.push_back({.kind = std::string(finding_kinds::sanitizer_report),
+                             .severity = fails ? Severity::violation : Severity::warning,
+                             .text = {reports.describe(options.load.nodes)},
+                             .node = options.load.nodes[reports.first()->node],
+                             .message = reports.first()->heading});
+  }
+
   void observe(const std::optional<VirtualTimeReport>& virtual_time) {
+    if (programs_ != nullptr) observe_sanitizers(programs_->sanitizers);
     // The output of an application's load is full of tracebacks that faults have rightly caused.
     if (programs_ != nullptr && !engine_.options().environment.application) {
       observe_tracebacks(programs_->tracebacks);
-      if (auto cause = programs_->growth.finding(engine_)) {
+      if (auto cause = programs_->growth.finding(engine_, early_retries_.has_value())) {
         observations_.push_back(*std::move(cause));
       }
     }
@@ -285,7 +320,9 @@ class Conclusion {
     store_.write_history(engine_.history());
     if (!run.words.empty()) store_.write_file("why.txt", run.words);
     store_.write_file(record_file_name, to_json(record_));
-    store_.mark_latest();
+    if (recording_.is_latest_if_valid || run.headline.validity != Validity::valid) {
+      store_.mark_latest();
+    }
     write_table_of_syncs(run.folder, record_.seen.disks);
     if (trace) {
       const bool passed = run.headline.validity == Validity::valid && !run.early_end;
@@ -306,6 +343,8 @@ class Conclusion {
   const Recording& recording_;
   const ProgramObservers* programs_;  // null for strategies
   TestRecord& record_;
+  std::optional<EarlyRetries::Diagnosis> early_retries_;
+  std::optional<Verdict::Finding> endless_retries_;
   std::vector<Verdict::Finding> observations_;
 };
 

@@ -16,11 +16,13 @@
 #include "bruit/workbench/judge/skipped_work.h"
 #include "bruit/workbench/judge/stale_cause.h"
 #include "bruit/workbench/record/test_record.h"
+#include "bruit/workbench/runs/early_retries.h"
 #include "bruit/workbench/runs/test_run.h"
 #include "bruit/workbench/trace/timed_log.h"
 #include "bruit/workbench/trace/trace_writer.h"
 #include "bruit/workbench/trace/violation.h"
 #include "bruit/workbench/warnings/conduct_log.h"
+#include "bruit/workbench/warnings/programs/sanitizer_reports.h"
 #include "bruit/workbench/warnings/programs/tracebacks.h"
 
 namespace bruit::workbench {
@@ -64,6 +66,7 @@ struct ProgramObservers {
         timed_log(options.load.nodes, store.folder()) {
     logs.add(&stale);
     logs.add(&tracebacks);
+    logs.add(&sanitizers);
     logs.add(&growth);
     if (options.environment.application) logs.add(&fault_story.emplace(options));
   }
@@ -71,6 +74,7 @@ struct ProgramObservers {
   SkippedWork skipped_work;
   StaleReplyLog stale;
   Tracebacks tracebacks;
+  SanitizerReports sanitizers;
   MessageGrowth growth;
   std::optional<FaultStory> fault_story;  // of an application
   TimedLog timed_log;                     // it gets events only if the trace is recorded
@@ -85,6 +89,7 @@ struct Observed {
   std::optional<std::string> second_run_differs{};
   TestRecord record{};  // without what the judge adds
   std::optional<Verdict::Finding> endless_retries{};
+  std::optional<EarlyRetries::Diagnosis> early_retries{};
 };
 
 // Completes `run`, whose results also get the entries of `extra`. It judges before it writes, so a

@@ -3,14 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/json/serialize.hpp>
 #include <chrono>
-#include <functional>
 #include <utility>
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/figures.h"
 #include "bruit/basics/phrases.h"
+#include "bruit/workbench/runs/request_identity.h"
 #include "bruit/workbench/trace/fate_log.h"
 
 namespace bruit::workbench {
@@ -19,22 +18,6 @@ namespace {
 // These bound the memory and the time that a test with many messages spends here.
 constexpr std::size_t early_requests_max = 2000;
 constexpr std::size_t quiet_messages_max = 200'000;
-
-// Returns an empty text if the field is missing or null.
-std::string id_in_field(const boost::json::object& body, std::string_view field) {
-  const boost::json::value* const id = body.if_contains(field);
-  return id == nullptr || id->is_null() ? std::string() : boost::json::serialize(*id);
-}
-
-std::size_t hash_without_id(const boost::json::object& body) {
-  // A sum, because a node may write the fields in another order each time.
-  std::size_t hash = 0;
-  for (const auto& [key, value] : body) {
-    if (key == "msg_id") continue;
-    hash += std::hash<std::string>()(std::string(key) + boost::json::serialize(value));
-  }
-  return hash;
-}
 
 }  // namespace
 

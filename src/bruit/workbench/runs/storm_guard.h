@@ -9,6 +9,7 @@
 
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/judge/message_growth.h"
+#include "bruit/workbench/runs/early_retries.h"
 #include "bruit/workbench/trace/event_log.h"
 
 namespace bruit::workbench {
@@ -17,8 +18,10 @@ class StormGuard final : public EventLog {
  public:
   using OnStorm = std::function<void(const MessageGrowth::TypeCount&, std::uint64_t operations)>;
 
-  // `growth` must see the same events. `on_storm` is called at most once, and before any stop.
-  StormGuard(Engine& engine, const MessageGrowth& growth, OnStorm on_storm);
+  // `growth` and `retries` must see the same events. `on_storm` is called at most once, and before
+  // any stop.
+  StormGuard(Engine& engine, const MessageGrowth& growth, const EarlyRetries& retries,
+             OnStorm on_storm);
 
   void on_sent(const Packet& packet) override;
   void on_received(const Packet& packet, Time now) override;
@@ -26,6 +29,7 @@ class StormGuard final : public EventLog {
  private:
   Engine& engine_;
   const MessageGrowth& growth_;
+  const EarlyRetries& retries_;
   OnStorm on_storm_;  // empty once it has been called
   std::uint64_t sent_ = 0;
   // Only these can stop a test. A correct node may retry very often into a partition, which drops

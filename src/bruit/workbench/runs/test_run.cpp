@@ -61,7 +61,9 @@ TestRun run_test(const TestOptions& options, const Program& program,
   logs.add(&fates);
   ProgramObservers observers(options, store, logs);
   if (recording.trace) logs.add(&observers.timed_log);
-  StormGuard storms(engine, observers.growth, recording.on_storm);
+  EarlyRetries early_retries(engine);
+  logs.add(&early_retries);
+  StormGuard storms(engine, observers.growth, early_retries, recording.on_storm);
   if (recording.on_storm) logs.add(&storms);
   EndlessRetries retries(engine);
   logs.add(&retries);
@@ -78,6 +80,7 @@ TestRun run_test(const TestOptions& options, const Program& program,
                    : run_processes(engine, conduct, program, log_folder, on_progress, stop);
   Observed observed{.engine = engine, .conduct = conduct, .programs = &observers};
   observed.endless_retries = retries.finding();
+  observed.early_retries = early_retries.diagnosis();
   EdnMap extra;
   extra.set("program", options.environment.application ? options.environment.application->file
                                                        : program.command());

@@ -48,6 +48,8 @@ struct Recording {
   std::string command_line{};
   // If set, a StormGuard watches the programs, and calls this.
   StormGuard::OnStorm on_storm{};
+  // If false, a valid run leaves the links `latest` at the previous run.
+  bool is_latest_if_valid = true;
   // TestRun::record also gets the observations that only a search needs.
   bool completes_record = false;
   RunWatcher* watcher = nullptr;  // of a test in virtual time; may be null
