@@ -37,15 +37,19 @@ def run(binaries: Path, challenge: str, node: list[str], seed: int) -> Run:
         print(f"{node[0]} did not pass {challenge} with seed {seed}:\n{ended.stderr}", file=sys.stderr)
     if ended.returncode not in (0, 1):
         sys.exit(SKIPPED if "virtual time is unavailable" in ended.stderr else 1)
-    (outcome,) = json.loads(ended.stdout)
+    outcome = json.loads(ended.stdout)[0]  # The second test of 3d and 3e counts only for the verdict.
     latencies = outcome["results"]["workload"]["stable-latencies"]
-    return Run(outcome["passed"], outcome["results"]["net"]["servers"]["msgs-per-op"], latencies["0.5"], latencies["1"])
+    messages = outcome["results"]["net"]["servers"]["msgs-per-op"]
+    return Run(ended.returncode == 0, messages, latencies["0.5"], latencies["1"])
 
 
-def summary(runs: list[Run]) -> str:
+def summary(runs: list[Run], challenge: str) -> str:
     """Returns the mean messages per operation, the mean median latency, and the worst run's maximum latency."""
-    return (f"{statistics.mean(each.messages for each in runs):.2f} / "
-            f"{statistics.mean(each.median_ms for each in runs):,.0f} / {max(each.maximum_ms for each in runs):,}")
+    messages = f"{statistics.mean(each.messages for each in runs):.2f}"
+    if challenge == "3c":  # Its latencies are the lengths of its partitions, which differ between seeds.
+        return f"{messages} / – / –"
+    median_ms = statistics.mean(each.median_ms for each in runs)
+    return f"{messages} / {median_ms:,.0f} / {max(each.maximum_ms for each in runs):,}"
 
 
 def aligned_table(rows: list[list[str]]) -> str:
@@ -71,7 +75,7 @@ def main() -> int:
         rounds = [run(arguments.bin, challenge, [f"broadcast-{challenge}"], seed) for seed in seeds]
         passed = [each.passed for each in classic + rounds]
         all_passed &= all(passed)
-        rows.append([f"{challenge} {title}", limits, summary(classic), summary(rounds),
+        rows.append([f"{challenge} {title}", limits, summary(classic, challenge), summary(rounds, challenge),
                      f"{sum(passed)} of {len(passed)}"])
     table = aligned_table(rows)
     print(table, end="")

@@ -237,7 +237,7 @@ def summarise_program(bench: Bench, command: str, seeds: int) -> Row:
     runs = []
     for seed in range(bench.seed_count or seeds):
         words = command.replace("SEED", f"{seed} --no-report --no-trace --json -")
-        (outcome,) = json.loads(bench.run(words, may_fail=True).stdout)
+        outcome = json.loads(bench.run(words, may_fail=True).stdout)[0]
         net, latencies = outcome["results"]["net"], outcome["results"]["workload"]["stable-latencies"]
         runs.append({"passed": json.dumps(outcome["passed"]), "msgs_per_op_servers": net["servers"]["msgs-per-op"],
                      "msgs_per_op_all": net["all"]["msgs-per-op"], "stable_median_ms": latencies["0.5"],

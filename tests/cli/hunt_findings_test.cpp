@@ -31,7 +31,8 @@ bool is_partition(const workbench::TimedFault& timed) {
 
 void expect_within(const HuntCase& test, const workbench::TestOptions& challenge) {
   EXPECT_EQ(test.workload, challenge.load.workload);
-  EXPECT_EQ(test.nodes, challenge.load.nodes.size());
+  const std::size_t nodes = challenge.load.nodes.size();
+  EXPECT_THAT(test.nodes, testing::AnyOf(nodes, nodes == 25 ? 3 : nodes));
   EXPECT_LE(test.clients, challenge.load.concurrency);
   EXPECT_GE(test.latency, challenge.environment.latency);
   EXPECT_LE(test.latency,
@@ -58,6 +59,17 @@ TEST(HuntFindings, TestsOfAChallengeStayWithinItWhenGeneratedAndShrunk) {
     }
     EXPECT_EQ(has_faults, challenge.faults.has(workbench::FaultKind::partition));
   }
+}
+
+TEST(HuntFindings, ALargeChallengeBeginsWithFewNodesAndLaterHasPartitionsOfAllOfThem) {
+  const workbench::HuntPlan plan = workbench::plan_for_challenge("3e", 1);
+  EXPECT_TRUE(workbench::draw_case(plan, 0).scenario.faults.empty());
+  for (const std::uint64_t number : {0, 1, 7, 9}) {
+    EXPECT_EQ(workbench::draw_case(plan, number).nodes, 3U) << number;
+  }
+  const HuntCase large = workbench::draw_case(plan, 10);
+  EXPECT_EQ(large.nodes, 25U);
+  EXPECT_FALSE(large.scenario.faults.empty());
 }
 
 TEST(HuntFindings, ABroadcastWithoutRetriesFailsOnlyTheChallengeWithPartitions) {

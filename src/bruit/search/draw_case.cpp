@@ -37,6 +37,13 @@ constexpr std::array small_loads{Load{10, seconds(1)}, Load{50, milliseconds(200
 constexpr std::array large_loads{Load{10, seconds(3)}, Load{50, seconds(2)}, Load{200, seconds(1)},
                                  Load{200, seconds(3)}};
 
+// A large challenge begins with tests of few nodes, which are cheap and easy to read. Later, every
+// second test has few nodes. The load of the first ones outlasts the longest batch of 3e.
+constexpr std::uint32_t large_challenge_nodes_min = 10;
+constexpr std::uint32_t few_challenge_nodes = 3;
+constexpr std::uint64_t first_challenge_tests = 8;
+constexpr Load first_challenge_load{10, seconds(3)};
+
 // Of the tests of a quick cluster, one in so many is long. Of one that needs an election to start,
 // one in so many is short.
 constexpr std::uint64_t other_length_every = 15;
@@ -120,6 +127,15 @@ class ShortDrawing {
       test_.latency = challenge.environment.latency;
     test_.keys = challenge.load.key_count;
     test_.has_fixed_cluster = true;
+    const bool is_first = number_ < first_challenge_tests;
+    if (test_.nodes < large_challenge_nodes_min) return;
+    if (is_first) {
+      test_.rate = first_challenge_load.rate;
+      test_.time_limit = first_challenge_load.time;
+    }
+    if (plan_.has_fixed_node_count || (!is_first && number_ % 2 == 0)) return;
+    test_.clients = test_.clients / test_.nodes * few_challenge_nodes;
+    test_.nodes = few_challenge_nodes;
   }
 
   // Two or three for the most part, else any number that is allowed.

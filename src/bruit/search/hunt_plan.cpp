@@ -61,7 +61,7 @@ void expect_reads(const HuntPlan& plan, HuntCase& test) {
 }
 
 HuntPlan plan_for_challenge(std::string_view name, std::uint64_t seed) {
-  // Of the two runs of 6b, the second adds partitions.
+  // Of the two tests of 3d, 3e and 6b, the second adds partitions.
   const TestOptions& options = series_of(name).back()->options;
   HuntPlan plan{.workload = options.load.workload,
                 .faults = {},

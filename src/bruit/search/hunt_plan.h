@@ -59,7 +59,8 @@ struct HuntPlan {
   std::uint32_t nodes_most = 3;   // at least 1
   std::uint64_t seed = 0;
   // If set, every test has the nodes, clients and latency of these options, and a cut is one of
-  // Maelstrom's partitions.
+  // Maelstrom's partitions. Unless the node count is fixed, some tests of a large cluster have
+  // fewer nodes.
   std::optional<TestOptions> challenge{};
   bool has_fixed_node_count = false;  // every test has `nodes_most` nodes
   // Programs run in virtual time, where some tests have an outage of up to a minute.

@@ -143,6 +143,7 @@ bool HuntSearch::has_room_for_real_threads() const {
 void HuntSearch::take(std::optional<Trial> trial) {
   if (!trial) return;
   if (sequence_.is_fragile(trial->test, trial->outcome)) return note_fragile_pilot(*trial);
+  if (may_need_all_nodes(*trial)) return continue_with_all_nodes();
   std::optional<Trial> faultless = controls_.examine(*trial);
   if (trial->tag != repeated_tag) sequence_.note_outcome(trial->test, trial->outcome, progress_);
   if (trial->test.stage == SearchStage::blind) {
@@ -157,6 +158,20 @@ void HuntSearch::take(std::optional<Trial> trial) {
     if (trial->outcome.has_violation()) --progress_.failed;  // They are one run.
   }
   note_failure(*std::move(trial));
+}
+
+// A node may rely on the size of its challenge's cluster, for example by a hub named n12. So the
+// tests of few nodes count only while those without a fault pass, and the first has no fault.
+bool HuntSearch::may_need_all_nodes(const Trial& trial) const {
+  return plan_.challenge && trial.test.nodes < plan_.nodes_most &&
+         (plan_.has_fixed_node_count ||
+          (trial.test.scenario.faults.empty() && trial.outcome.has_violation()));
+}
+
+void HuntSearch::continue_with_all_nodes() {
+  plan_.has_fixed_node_count = true;
+  trials_.cancel();
+  sequence_.rewind();
 }
 
 void HuntSearch::note_fragile_pilot(const Trial& trial) {

@@ -41,6 +41,8 @@ class HuntSearch {
   void fill();
   bool has_room_for_real_threads() const;
   void take(std::optional<Trial> trial);
+  bool may_need_all_nodes(const Trial& trial) const;
+  void continue_with_all_nodes();
   void note_fragile_pilot(const Trial& trial);
   void note_failure(Trial trial);
   void await_last_tests();

@@ -20,9 +20,11 @@ std::vector<std::string> names(std::string_view asked) {
 }
 
 TEST(Series, IsInOrderAndAllIsTheBroadcastChallenges) {
-  EXPECT_THAT(names("series"), ElementsAre("1", "2", "3a", "3b", "3c", "3d", "3e", "4", "5a", "5b",
-                                           "5c", "6a", "6b", "6b partition", "6c"));
-  EXPECT_THAT(names("all"), ElementsAre("3a", "3b", "3c", "3d", "3e"));
+  EXPECT_THAT(names("series"),
+              ElementsAre("1", "2", "3a", "3b", "3c", "3d", "3d partition", "3e", "3e partition",
+                          "4", "5a", "5b", "5c", "6a", "6b", "6b partition", "6c"));
+  EXPECT_THAT(names("all"),
+              ElementsAre("3a", "3b", "3c", "3d", "3d partition", "3e", "3e partition"));
   EXPECT_THAT(names("6b"), ElementsAre("6b", "6b partition"));
   EXPECT_THAT(names("5"), ElementsAre());
   for (const std::string& name : series_names()) EXPECT_FALSE(series_of(name).empty()) << name;

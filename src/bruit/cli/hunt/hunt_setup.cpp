@@ -134,7 +134,8 @@ HuntSetup::HuntSetup(CLI::App& command)
   command
       .add_option("--challenge", request_.challenge,
                   "Search only within this challenge: its workload, nodes, clients, consistency "
-                  "model and faults, and its latency, or up to 50 ms if it has none")
+                  "model and faults, and its latency, or up to 50 ms if it has none. 3d and 3e "
+                  "begin with three nodes")
       ->type_name("NAME")
       ->transform(CLI::IsMember(single_challenges(), CLI::ignore_case))
       ->excludes("--kinds", "--node-count", "--exact-node-count", "--consistency-models");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <utility>
 
 #include "bruit/workbench/faults/fault_kinds.h"
@@ -91,12 +92,26 @@ std::vector<SeriesChallenge> make_series() {
   std::vector<SeriesChallenge> all{
       {"1", "echo", "echo", run_of(Workload::echo, 1, 5, seconds(10)), {}},
       {"2", "unique ids", "unique-ids", std::move(unique_ids), {}}};
-  constexpr std::array programs{"broadcast-3a", "broadcast-3b", "broadcast-3c", "broadcast-3d",
-                                "broadcast-3e"};
-  for (std::size_t i = 0; i < programs.size(); ++i) {
-    const Challenge& challenge = challenges()[i];
+  struct Broadcast {
+    std::string_view program;
+    std::string_view follow_up{};
+  };
+  // The text of 3d demands that the node stays correct under partitions, and 3e builds on it.
+  constexpr auto broadcasts = std::to_array<Broadcast>({{"broadcast-3a"},
+                                                        {"broadcast-3b"},
+                                                        {"broadcast-3c"},
+                                                        {"broadcast-3d", "3d partition"},
+                                                        {"broadcast-3e", "3e partition"}});
+  for (const auto& [challenge, each] : std::views::zip(challenges(), broadcasts)) {
     all.push_back(
-        {challenge.name, challenge.title, programs[i], challenge.options, challenge.limits});
+        {challenge.name, challenge.title, each.program, challenge.options, challenge.limits});
+    if (each.follow_up.empty()) continue;
+    all.push_back({.name = each.follow_up,
+                   .title = "still fault tolerant",
+                   .program = each.program,
+                   .options = with_partitions(challenge.options),
+                   .limits = {},
+                   .is_follow_up = true});
   }
   all.push_back({"4",
                  "grow-only counter",
@@ -140,9 +155,8 @@ std::span<const SeriesChallenge> series() {
 std::vector<const SeriesChallenge*> series_of(std::string_view name) {
   std::vector<const SeriesChallenge*> chosen;
   for (const SeriesChallenge& challenge : series()) {
-    const std::string_view base = challenge.name.substr(0, challenge.name.find(' '));
     const bool is_broadcast = challenge.options.load.workload == Workload::broadcast;
-    if (name == "series" || name == base || (name == "all" && is_broadcast)) {
+    if (name == "series" || name == challenge.number() || (name == "all" && is_broadcast)) {
       chosen.push_back(&challenge);
     }
   }

@@ -42,6 +42,11 @@ struct SeriesChallenge {
   std::string_view program;  // of ours that passes it: "txn-6c"
   TestOptions options;
   Limits limits;
+  // It repeats the previous test with partitions and without limits, once that test has passed.
+  bool is_follow_up = false;
+
+  // "6b" for both tests of 6b.
+  std::string_view number() const { return name.substr(0, name.find(' ')); }
 };
 
 // 1 to 6c, in order.
