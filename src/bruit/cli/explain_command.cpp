@@ -32,6 +32,7 @@
 #include "bruit/maelstrom/json.h"
 #include "bruit/report/explanation_text.h"
 #include "bruit/report/failure.h"
+#include "bruit/report/message_counts.h"
 #include "bruit/report/messages/stale_replies.h"
 #include "bruit/report/read_run.h"
 #include "bruit/report/story.h"
@@ -288,11 +289,16 @@ struct ExplainCommand {
       return exit_valid;
     }
     if (value.empty()) {
-      const std::string verdict = verdict_text(examined) + check_text(examined.diagnosis);
-      if (!verdict.empty()) print_from_verdict(record, verdict + "\n");
-      const std::string interval = interval_text(examined);
-      if (!interval.empty()) print_fitted(stdout, interval + "\n");
+      const std::string head = verdict_text(examined) + check_text(examined.diagnosis);
+      if (!head.empty()) print_from_verdict(record, head + "\n");
+      const std::string counts = report::describe_excess_messages(record);
+      if (!counts.empty()) print_fitted(stdout, counts + "\n");
     }
+    const std::string interval = value.empty() ? interval_text(examined) : "";
+    // The story of a lost value has its cause. The messages around it are mostly about others.
+    const auto verdict = workbench::stored_verdict(record.results);
+    const bool is_loss = verdict && verdict->find(workbench::finding_kinds::lost_value) != nullptr;
+    if (!interval.empty() && !is_loss) print_fitted(stdout, interval + "\n");
     if (values.empty()) {
       fmt::print("Nothing was broadcast in this run.\n");
       return exit_valid;
@@ -309,6 +315,7 @@ struct ExplainCommand {
       if (i > 0) fmt::print("\n----\n\n");
       print_fitted(stdout, report::to_text(record, report::explain(record, chosen[i])));
     }
+    if (!interval.empty() && is_loss) print_fitted(stdout, "\n----\n\n" + interval);
     return exit_valid;
   }
 
@@ -318,11 +325,12 @@ struct ExplainCommand {
     for (const ElementId element : chosen) {
       explanations.push_back(report::to_json(record, report::explain(record, element)));
     }
-    const boost::json::object whole{{"run", record.folder},
-                                    {"verdict", verdict_text(examined)},
-                                    {"words", check_text(examined.diagnosis)},
-                                    {"complete", !record.has_trace || record.complete},
-                                    {"values", std::move(explanations)}};
+    const boost::json::object whole{
+        {"run", record.folder},
+        {"verdict", verdict_text(examined)},
+        {"words", check_text(examined.diagnosis) + report::describe_excess_messages(record)},
+        {"complete", !record.has_trace || record.complete},
+        {"values", std::move(explanations)}};
     fmt::print("{}\n", boost::json::serialize(whole));
   }
 };

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/json/array.hpp>
 #include <cmath>
+#include <ranges>
 
 #include "bruit/basics/figures.h"
 #include "bruit/basics/phrases.h"
@@ -44,6 +45,7 @@ class Text {
 
   std::string whole() {
     headline();
+    if (has_cause()) cause();
     clients();
     way();
     nodes();
@@ -98,6 +100,81 @@ class Text {
         break;
     }
     text_ += '\n';
+  }
+
+  bool has_cause() const {
+    const bool is_missing =
+        told_.outcome == Outcome::lost || (told_.last_missed && told_.last_missed->is_final);
+    return is_missing && !told_.without.empty() && record_.has_trace &&
+           !record_.arrivals_are_partial && !record_.died.contains(told_.element);
+  }
+
+  // Why a value that the final reads lack has not reached all nodes.
+  void cause() {
+    std::vector<std::string> names;
+    for (const std::uint32_t node : told_.without) names.push_back(name(node));
+    std::vector<const Message*> attempts;
+    for (const std::size_t carrier : told_.carried_by) {
+      const Message& each = record_.messages[carrier];
+      if (std::ranges::contains(told_.without, each.to)) attempts.push_back(&each);
+    }
+    if (told_.may_be_unrecognised && !are_values_recognised()) {
+      unrecognised_cause(enumerate(names));
+    } else if (attempts.empty()) {
+      line("Cause: no node sent {} a message with the value.", enumerate(names, 5, "or"));
+    } else if (std::ranges::contains(attempts, Message::Fate::received, &Message::fate)) {
+      line("Cause: {} never delivered the value, although a message with it arrived.",
+           enumerate(names));
+    } else {
+      line("Cause: the value never reached {}.", enumerate(names));
+      last_attempts(attempts);
+    }
+    text_ += '\n';
+  }
+
+  bool are_values_recognised() const {
+    return std::ranges::any_of(std::views::iota(0UZ, record_.messages.size()), [&](std::size_t i) {
+      return record_.messages[i].between_nodes() && !record_.carried_by(i).empty();
+    });
+  }
+
+  void unrecognised_cause(const std::string& nodes) {
+    line("No read shows the value on {}, and bruit recognised it in no message.", nodes);
+    const Duration since = told_.broadcast ? told_.broadcast->begun : Duration();
+    const auto lost = std::ranges::find_if(record_.messages, [&](const Message& each) {
+      return each.fate == Message::Fate::lost && each.sent >= since &&
+             std::ranges::contains(told_.without, each.to) && each.between_nodes();
+    });
+    if (lost == record_.messages.end()) return;
+    line(
+        "  A `{}` from {} to {}, sent at {}, was lost. If it had the value, that was never "
+        "retransmitted with success.",
+        record_.types[lost->type].name, name(lost->from), name(lost->to), at(lost->sent));
+  }
+
+  // Of the link that has the last of the attempts, which are in the order of their sending.
+  void last_attempts(std::vector<const Message*> attempts) {
+    const Message& last = *attempts.back();
+    std::erase_if(attempts, [&](const Message* each) {
+      return each->from != last.from || each->to != last.to;
+    });
+    const bool is_lost = last.fate == Message::Fate::lost;
+    if (attempts.size() == 1) {
+      line("  {} sent it to {} once, at {}, and that message {}.", name(last.from), name(last.to),
+           at(last.sent), is_lost ? "was lost" : "did not arrive");
+    } else {
+      line("  {} sent it to {} {} times, from {} to {}, and {}.", name(last.from), name(last.to),
+           attempts.size(), at(attempts.front()->sent), at(last.sent),
+           is_lost ? "all of these messages were lost" : "none arrived");
+    }
+    if (!is_lost) return;
+    line("  No node retransmitted it afterwards.");
+    const auto fault = std::ranges::find_if(told_.faults, [&](const FaultBand& band) {
+      return band.from <= last.ended && band.to.value_or(last.ended) >= last.ended;
+    });
+    if (fault == told_.faults.end() || !fault->to) return;
+    line("  The fault `{}` lasted from {} to {}. Retransmit until the receiver acknowledges.",
+         fault->kind, at(fault->from), at(*fault->to));
   }
 
   void clients() {
@@ -281,7 +358,7 @@ class Text {
              lost == sent ? "all lost" : fmt::format("{} lost", lost));
       }
     }
-    if (!told_.carried_by.empty()) {
+    if (!told_.carried_by.empty() && !has_cause()) {
       line("  The last message with the value was sent at {}; no node retransmitted it afterwards.",
            at(record_.messages[told_.carried_by.back()].sent));
     }

@@ -10,6 +10,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "bruit/basics/phrases.h"
 #include "bruit/basics/utf8.h"
 #include "bruit/checkers/history/cluster.h"
 #include "bruit/checkers/history/compressed_input.h"
@@ -73,6 +74,36 @@ Edn error_of(const std::string& text) {
   } catch (const EdnError&) {
     return EdnSymbol{text};
   }
+}
+
+// The trace has a long list of values as its change from the node's previous one (read_change.h).
+// No node has sent that form, and the order of the list is lost, so it is put into words.
+std::optional<json::object> describe_long_read(const json::object& reply) {
+  for (const char* const field : {"messages", "value"}) {
+    const json::value* const value = reply.if_contains(field);
+    const json::object* const change = value == nullptr ? nullptr : value->if_object();
+    if (change == nullptr) continue;
+    const json::value* const count = change->if_contains("count");
+    if (count == nullptr || !count->is_int64() ||
+        std::cmp_less(count->get_int64(), long_read_size_min)) {
+      continue;
+    }
+    std::string words = fmt::format("<a list of {} values", count->get_int64());
+    for (const auto& [name, meaning] : {std::pair("added", "new"), {"removed", "dropped"}}) {
+      const json::value* const list = change->if_contains(name);
+      if (list == nullptr || !list->is_array()) continue;
+      std::vector<std::string> texts;
+      for (const json::value& each : list->get_array()) texts.push_back(maelstrom::json_text(each));
+      // The first long list has no predecessor in the trace, so all its values count as added.
+      const bool is_first =
+          std::ssize(texts) == count->get_int64() && name == std::string_view("added");
+      if (!texts.empty() && !is_first) words += fmt::format("; {}: {}", meaning, enumerate(texts));
+    }
+    json::object described = reply;
+    described[field] = words + '>';
+    return described;
+  }
+  return std::nullopt;
 }
 
 // Takes the events of a trace one after the other.
@@ -311,7 +342,9 @@ class Recorder {
     const std::size_t begin = record_.bodies.size();
     if (begin < bounds_.body_bytes) {
       ++record_.bodies_kept;
-      maelstrom::append_json(body, record_.bodies);
+      const bool is_reply = message.from != a_client && message.to == a_client;
+      const auto described = is_reply ? describe_long_read(body) : std::nullopt;
+      maelstrom::append_json(described ? *described : body, record_.bodies);
       const std::size_t most =
           message.between_nodes() ? bounds_.node_body_bytes : bounds_.client_body_bytes;
       const std::size_t size = record_.bodies.size() - begin;

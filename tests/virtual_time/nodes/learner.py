@@ -1,4 +1,4 @@
-"""A broadcast node of one thread, with batches and retries, and the bugs that learners give it: learner.py [BUG].
+"""A broadcast node of one thread, with batches and retries, and the bugs of learners: learner.py [BUG [TEXT]].
 
 The nodes form a tree in which each has up to four children. Without a bug, the node passes challenges 3b, 3c and 3e.
 """
@@ -11,7 +11,8 @@ import time
 
 BUG = sys.argv[1] if len(sys.argv) > 1 else ""
 TICK = 0.1
-RETRY_AFTER = 0.5
+RETRY_AFTER = 0.05 if BUG.startswith("impatient") else 0.5
+TRIES_MAX = {"gives-up": 10, "never-retries": 1}.get(BUG)
 
 
 class Node:
@@ -29,6 +30,10 @@ class Node:
         self.peers = names[4 * index + 1:4 * index + 5] + ([names[(index - 1) // 4]] if index else [])
         if BUG.startswith(("storm", "ignores-duplicates", "floods-and")):  # These need a second path.
             self.peers = [peer for peer in names if peer != name]
+        if BUG == "needs-25-nodes":
+            self.peers = [names[12]] if index != 12 else names[:12] + names[13:]
+        if BUG == "logs":
+            print(sys.argv[2], file=sys.stderr, flush=True)
         if BUG == "circle":
             self.peers = [names[(index + 1) % len(names)]]
         self.queued = {peer: set() for peer in self.peers}
@@ -39,7 +44,9 @@ class Node:
         for peer in self.peers:
             if peer == source:
                 continue
-            if BUG in ("storm", "circle"):
+            if BUG == "storm-with-replies":
+                self.send(peer, type="relay", msg_id=next(self.ids), values=values)
+            elif BUG in ("storm", "circle"):
                 self.send(peer, type="relay", values=values)
             elif BUG == "overwrites-queue" and new:
                 self.queued[peer] = set(new)
@@ -59,7 +66,7 @@ class Node:
     def handle(self, source, body):
         """Returns the fields of the reply, or None for no reply."""
         kind = body["type"]
-        if kind == "batch_ok":
+        if kind in ("batch_ok", "relay_ok"):
             return self.on_acknowledgement(source, body["in_reply_to"])
         if kind == "init":
             self.join_tree(body["node_id"], body["node_ids"])
@@ -68,16 +75,16 @@ class Node:
         elif kind in ("batch", "relay"):
             is_duplicate = self.seen.issuperset(body["values"])
             self.learn(body["values"], source)
-            if kind == "relay" or (is_duplicate and BUG.startswith("ignores-duplicates")):
+            if BUG in ("storm", "circle") or (is_duplicate and BUG.startswith("ignores-duplicates")):
                 return None
         return {"messages": sorted(self.seen)} if kind == "read" else {}
 
     def retry(self, now):
         for number, batch in list(self.in_flight.items()):
-            if now < batch["due"] or (BUG == "gives-up" and batch["tries"] == 10):
+            if now < batch["due"] or batch["tries"] == TRIES_MAX:
                 continue
             batch.update(due=now + RETRY_AFTER, tries=batch["tries"] + 1)
-            if BUG == "ignores-duplicates-with-new-ids":
+            if BUG.endswith("with-new-ids"):
                 self.in_flight[number := next(self.ids)] = self.in_flight.pop(batch["id"])
                 batch["id"] = number
             self.send(batch["peer"], type="batch", msg_id=number, values=sorted(batch["values"]))
