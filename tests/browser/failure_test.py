@@ -98,14 +98,16 @@ class FailureTest(unittest.TestCase):
     def test_the_first_screen_has_the_failing_test_and_the_request_in_flight(self):
         self.open_application(shutil.copytree(SHOP, self.folder / "shop"), "5ms kill warehouse",
                               "100ms restart warehouse")
-        for _ in self.assert_first_screens_have("test_each_order_of_the_shop_is_shipped", '"POST /order-'):
+        for _ in self.assert_first_screens_have("test_each_order_of_the_shop_is_shipped", '"POST /order-',
+                                                "of test to shop was in flight"):
             self.assertIn("kill warehouse", self.value("bruit.spaceTime.stats.labels"))
         self.assertTrue(self.value("document.querySelector('#back').hidden"))
 
     def test_the_requests_of_a_race_have_labels_of_their_own(self):
         self.open_application(shutil.copytree(SHOP.with_name("signup"), self.folder / "signup"),
                               "0s race test -> api segment 1")
-        for _ in self.assert_first_screens_have("test_a_second_sign_up_creates_no_account", "sent a copy"):
+        for _ in self.assert_first_screens_have("test_a_second_sign_up_creates_no_account", "sent a copy",
+                                                "arrived together with the original"):
             self.assertEqual(sorted(self.value("bruit.spaceTime.stats.labels")[:2]),
                              ["the copy: POST /signup/ada", "the original: POST /signup/ada"])
         self.assertLessEqual(set(self.value("bruit.data.types.map((each) => each.name)")),

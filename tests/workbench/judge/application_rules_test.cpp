@@ -55,6 +55,7 @@ std::string story_of_separate_body(const char* faults, Duration body_at, bool is
                         .to = db,
                         .size = 9,
                         .words = "new address",
+                        .sent = body_at - 60ms,
                         .connection = 1,
                         .is_lost = is_lost,
                         .order = 1}};
@@ -68,6 +69,8 @@ TEST(ApplicationSteps, ASeparateBodyHasTheNameOfItsRequest) {
               HasSubstr("The packet at that moment was a part of \"PUT /ada\"."));
   EXPECT_THAT(story_of_separate_body(db_crashes, 600ms, false),
               HasSubstr("The request \"PUT /ada\" of api to db came next."));
+  EXPECT_THAT(story_of_separate_body(db_crashes, 550ms, false),
+              HasSubstr("The request \"PUT /ada\" of api to db was in flight."));
   EXPECT_THAT(story_of_separate_body("0.5s cut api <-> db\n2s mend api <-> db\n", 600ms, true),
               HasSubstr("The first loss was \"PUT /ada\" from api to db"));
 }

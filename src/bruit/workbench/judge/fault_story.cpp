@@ -88,13 +88,14 @@ std::string describe_open_request(std::span<const PacketRecord> earlier,
   return {};
 }
 
-std::string describe_next_request(std::span<const PacketRecord> later, const Observations& seen,
-                                  const std::vector<std::string>& hosts) {
+std::string describe_next_request(std::span<const PacketRecord> later, Duration time,
+                                  const Observations& seen, const std::vector<std::string>& hosts) {
   const auto next = std::ranges::find_if(
       later, [](const PacketRecord& each) { return !each.is_reply && !each.words.empty(); });
   if (next == later.end()) return {};
-  return fmt::format(" The request{} of {} to {} came next.",
-                     name_after_request(*next, seen.packets), hosts[next->from], hosts[next->to]);
+  return fmt::format(" The request{} of {} to {} {}.", name_after_request(*next, seen.packets),
+                     hosts[next->from], hosts[next->to],
+                     next->sent < time ? "was in flight" : "came next");
 }
 
 std::string describe_words_of(const PacketRecord& packet, const Observations& seen) {
@@ -348,7 +349,7 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
       context = describe_open_request({packets.begin(), split}, {split, packets.end()}, time,
                                       options_.load.nodes);
     if (context.empty()) {
-      context = describe_next_request({split, packets.end()}, seen, options_.load.nodes);
+      context = describe_next_request({split, packets.end()}, time, seen, options_.load.nodes);
     }
     entry.detail += context;
   }

@@ -217,7 +217,9 @@ FaultStory::Entry SegmentStory::describe_race(const StrikeSegment& strike,
                                               const PacketRecord& packet) const {
   const SegmentObservations::Race& race = seen_.segments.race.value();
   const std::uint32_t server = server_of(race.original, packet.to);
-  std::string how = "at the same instant";
+  // The struck segment waits until the copy has its connection, so the copy is sent later.
+  std::string how = fmt::format("so that it arrived together with {}",
+                                packet.from == step_host ? "the original" : name_of(packet));
   if (strike.action != StrikeSegment::Action::race) {
     how = fmt::format("{} {} it", core::format_duration(request_gap),
                       strike.action == StrikeSegment::Action::copy_first ? "before" : "after");
@@ -253,7 +255,7 @@ FaultStory::Entry SegmentStory::describe_overlap(const OverlapRequests& overlap,
   const bool are_apart = overlap.is_apart || (overlap.hold && race.held == 0);
   const std::string_view lead =
       overlap.is_reversed ? "the second one first, and the first one" : "the second one";
-  std::string how = "both at the same instant";
+  std::string how = "both so that they arrived together";
   if (are_apart) {
     how = fmt::format("{} {} after the other had ended", lead, core::format_duration(request_gap));
   } else if (overlap.hold) {
