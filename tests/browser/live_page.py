@@ -155,6 +155,69 @@ class LivePageTests:
         self.after_new_run(lambda: strategy.select_by_value("tree"))
         self.assertIn("kill n0", self.schedule())
 
+    def test_says_that_it_has_shortened_the_load_of_a_flood(self):
+        self.start("#nodes=15&rate=400&left=reliable-flood")
+        self.assertRegex(self.text("#omitted"), r"^The page has shortened the load to 4\.44\d s")
+        self.after_new_run(lambda: self.enter("rate", 10))
+        self.assertEqual(self.text("#omitted"), "")
+
+    def apply_schedule(self, text):
+        self.driver.execute_script("document.getElementById('schedule').value = arguments[0]", text)
+        self.js("document.getElementById('apply').click()")
+
+    def test_an_isolated_node_stays_isolated_in_another_cluster(self):
+        self.start("#nodes=5&seconds=3")
+        self.set_time(1e6)
+        self.choose_node(3)
+        self.press("Isolate")
+        for nodes in 8, 4, 6:
+            self.after_new_run(lambda: self.enter("nodes", nodes))
+            self.assertIn("cut n3 <-> " + ",".join(f"n{i}" for i in range(nodes) if i != 3) + "\n", self.schedule())
+            self.assertEqual(self.text("#omitted"), "")
+            if nodes == 4:  # The text of a schedule lists the peers.
+                self.after_new_run(lambda: self.apply_schedule(self.schedule() + "2s kill n1\n"))
+        self.after_new_run(lambda: self.enter("nodes", 3))
+        self.assertIn("cut n3 <-> others", self.text("#omitted"))
+
+    def test_running_the_schedule_keeps_what_the_scene_has_left_out(self):
+        self.start("#nodes=5&seconds=3&schedule=scenario 1%0A4s kill n0%0A1s client 0 broadcast%0A5s client n1 broadcast")
+        self.after_new_run(lambda: self.apply_schedule(self.schedule() + "1s pause n2\n"))
+        self.after_new_run(lambda: self.enter("seconds", 6))
+        for line in "1s pause n2", "4s kill n0", "5s client n1 broadcast":
+            self.assertEqual(" ".join(self.schedule().split()).count(line), 1, line)
+
+    def test_a_refusal_loses_no_fault(self):
+        self.expects_refusals = True
+        scene = "#nodes=5&seconds=3&faults=partition&schedule=2s kill n1"
+        for refused in lambda: self.apply_schedule("nonsense"), lambda: self.enter("nodes", 1000):
+            self.start(scene)
+            schedule = self.schedule()
+            refused()
+            wait_for(self.driver, "document.getElementById('error').textContent !== ''", 30)
+            self.assertEqual(self.js("document.getElementById('faults').value"), "partition")
+            self.start(self.js("location.hash"))
+            self.assertEqual(self.schedule(), schedule)
+        self.open_live(scene.replace("=5", "=1000"))
+        wait_for(self.driver, "document.getElementById('error').textContent !== ''", 30)
+        self.enter("nodes", 5)
+        wait_for(self.driver, "document.documentElement.dataset.ready === 'true'", 30)
+        self.assertEqual(self.schedule(), schedule)
+
+    def test_the_legend_tells_a_crashed_node_from_a_late_one(self):
+        self.start("#nodes=1")
+        late, dead = (self.js(f"getComputedStyle(document.querySelector('.legend .{name}'), '::before').backgroundImage")
+                      for name in ("late", "dead"))
+        self.assertEqual((late, dead.count("linear-gradient")), ("none", 2), "The picture crosses a crashed node out.")
+
+    def test_the_buttons_of_a_node_are_within_a_low_window(self):
+        self.addCleanup(set_viewport, self.driver, 1366, 900)
+        set_viewport(self.driver, 1366, 650)
+        self.start("#seconds=2")
+        self.click_node(3)
+        for text in "Kill", "Isolate":
+            self.assertTrue(self.driver.execute_script("""const box = arguments[0].getBoundingClientRect();
+                return document.elementFromPoint(box.x + 5, box.bottom - 2) === arguments[0]""", *self.button(text)), text)
+
     def test_the_arrow_keys_move_the_deadline(self):
         self.start("#nodes=5&deadline=990")
         slider = self.driver.find_element(By.ID, "deadline")

@@ -27,7 +27,7 @@ with tempfile.TemporaryDirectory() as store:
             t.value = 2.22e6; t.dispatchEvent(new Event('input'))""")
         screenshot(driver, os.path.join(folder, "playground-light.png"))
         driver.get(runs)
-        wait_for(driver, "document.querySelectorAll('tbody tr').length === 4")
+        wait_for(driver, "document.querySelectorAll('tbody tr').length === 8")
         driver.save_screenshot(os.path.join(folder, "serve-runs.png"))
     finally:
         driver.quit()

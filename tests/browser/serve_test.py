@@ -3,6 +3,7 @@
 Usage: serve_test.py BRUIT [unittest arguments]
 """
 import csv
+import json
 import os
 import random
 import re
@@ -29,6 +30,16 @@ def start_server(store):
     return server, *re.match(r"(http://\S+)/(\?token=\w+)  runs in", server.stdout.readline()).groups()
 
 
+def take_challenge(store, *arguments):
+    """Adds one run to the store, and returns its directory. The test with partitions is removed."""
+    ended = subprocess.run([BRUIT, "challenge", *arguments, "--sim", "--store", store, "--json", "-"],
+                           capture_output=True, text=True, check=False, timeout=60)
+    first, *others = (outcome["folder"] for outcome in json.loads(ended.stdout))
+    for folder in others:
+        shutil.rmtree(folder)
+    return first
+
+
 def random_faults(generator, nodes, seconds):
     """Lines of a schedule, as the buttons of the live page write them."""
     lines = []
@@ -47,8 +58,7 @@ class ServeTest(LivePageTests, unittest.TestCase):
         cls.folder = tempfile.TemporaryDirectory(prefix="bruit-browser-")
         for strategy in ("tree", "rounds"):
             name = ["--name", "with retries " * 9] if strategy == "tree" else []
-            subprocess.run([BRUIT, "challenge", "3d", "--sim", "--strategy", strategy, "--store", cls.folder.name, *name],
-                           stdout=subprocess.PIPE, stderr=subprocess.PIPE, check=True, timeout=60)
+            take_challenge(cls.folder.name, "3d", "--strategy", strategy, *name)
         cls.server, cls.address, cls.login = start_server(cls.folder.name)
         cls.driver = open_browser(1366, 900)
         cls.driver.get(f"{cls.address}/{cls.login}")  # From now on, a cookie carries the token.
@@ -185,12 +195,12 @@ class ServeTest(LivePageTests, unittest.TestCase):
         self.driver.find_element(By.LINK_TEXT, "All runs").click()
         wait_for(self.driver, "document.querySelectorAll('table.runs tbody tr').length === 2")
 
-    def find_bug_in_application(self):
+    def find_bug_in_application(self, check="cat done"):
         """Adds the finding of a search to the store, and a run of `bruit test`."""
         project = os.path.join(self.enterContext(tempfile.TemporaryDirectory()), "ledger")
         os.mkdir(project)
         with open(os.path.join(project, "bruit.toml"), "w", encoding="utf-8") as file:
-            file.write('load = "sleep 1; echo > done"\ncheck = "cat done"\n')
+            file.write(f'load = "sleep 1; echo > done"\ncheck = "{check}"\n')
         for command, folder in ("hunt", "hunt"), ("test", "application"):
             self.addCleanup(shutil.rmtree, os.path.join(self.folder.name, folder), ignore_errors=True)
             ended = subprocess.run([os.path.abspath(shutil.which(BRUIT)), command, "--seed", "1", "--store",
@@ -216,6 +226,8 @@ class ServeTest(LivePageTests, unittest.TestCase):
         self.driver.find_element(By.ID, "submit").click()
         wait_for(self.driver, "document.querySelector('#comparison thead')")
         self.assertEqual(len(re.findall(r"ledger\s+seed \d+, 20", self.text("thead"))), 2)
+        self.assertEqual(self.js("""[...document.querySelectorAll('tbody tr:has(th)')]
+            .filter((row) => row.textContent === row.firstChild.textContent).map((row) => row.textContent)"""), [])
 
     def test_asks_for_the_latest_change_only_while_one_is_simulated(self):
         self.start()
@@ -244,6 +256,50 @@ class ServeTest(LivePageTests, unittest.TestCase):
         self.js("window.release()")
         wait_for(self.driver, "window.late === 400", 30)
         self.assertEqual(self.text("#error"), "")
+
+    def add_runs(self):
+        """Two runs that differ only in their challenge, of which 3d misses its median, and one with a longer seed."""
+        runs = [take_challenge(self.folder.name, challenge, "--strategy", "batched-tree", "--seed", seed, "--no-report")
+                for challenge, seed in (("3d", "17"), ("3e", "17"), ("3b", "4178"))]
+        for run in runs:
+            self.addCleanup(shutil.rmtree, run)
+        return [os.path.relpath(run, self.folder.name) for run in runs]
+
+    def test_the_filter_takes_numbers_exactly_and_reads_the_missed_limits(self):
+        self.add_runs()
+        self.open("/")
+        wait_for(self.driver, "document.querySelectorAll('tbody tr').length === 5")
+        box = self.driver.find_element(By.ID, "filter")
+        for words, workloads in (("seed 17", ["3e", "3d"]), ("seed 4", []), ("5 nodes", ["3b"]), ("median", ["3d"]),
+                                 ("25 nodes seed 17 3e", ["3e"]), ("null", [])):
+            box.clear()
+            box.send_keys(words)
+            self.assertEqual(self.js("[...document.querySelectorAll('td[data-head=Workload]')].map((td) => td.textContent)"),
+                             [f"broadcast {name}" for name in workloads], words)
+
+    def test_a_comparison_and_the_page_of_a_run_use_the_names_of_the_list(self):
+        first, second, _ = self.add_runs()
+        self.addCleanup(set_viewport, self.driver, 1366, 900)
+        set_viewport(self.driver, 390, 844)
+        self.open("/compare?" + urllib.parse.urlencode({"a": first, "b": second}))
+        wait_for(self.driver, "document.querySelector('#comparison thead')")
+        self.assertEqual([link.text for link in self.driver.find_elements(By.CSS_SELECTOR, "thead a")],
+                         ["broadcast 3d, batched-tree", "broadcast 3e, batched-tree"])
+        self.assertLessEqual(self.js("document.querySelector('thead th:last-child').getBoundingClientRect().right"), 390)
+        self.driver.find_element(By.CSS_SELECTOR, "thead a").click()
+        wait_for(self.driver, "document.querySelector('pre')")
+        self.assertRegex(self.text("h1"), "^broadcast 3d, batched-tree, 20")
+        self.assertEqual(self.driver.title, "broadcast 3d, batched-tree · bruit")
+
+    def test_the_report_of_a_search_is_on_the_first_screen(self):
+        self.find_bug_in_application(check="seq 60; cat done")
+        self.addCleanup(set_viewport, self.driver, 1366, 900)
+        set_viewport(self.driver, 390, 500)
+        self.open("/run/hunt/" + next(name for name in os.listdir(os.path.join(self.folder.name, "hunt")) if name[0] == "2"))
+        wait_for(self.driver, "document.querySelector('pre')")
+        bottom = "document.querySelector('{}').getBoundingClientRect().bottom"
+        self.assertGreater(self.js(bottom.format(".replay:last-of-type")), 500)
+        self.assertLess(self.js(bottom.format("a.button")), 500)
 
     def test_compares_two_runs(self):
         self.open("/")

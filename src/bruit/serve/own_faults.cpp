@@ -62,8 +62,10 @@ std::vector<std::string> add_own_faults(std::span<const std::string> schedules,
       if (operation.at < load.time_limit && operation.client < load.concurrency) {
         scenario.operations->push_back(operation);
       } else {
-        omitted.push_back(core::format_duration(operation.at) + " client " +
-                          std::to_string(operation.client));
+        const std::string client =
+            operation.is_for_node ? nodes[operation.client] : std::to_string(operation.client);
+        omitted.push_back(core::format_duration(operation.at) + " client " + client + ' ' +
+                          to_text(operation.what));
       }
     }
   }

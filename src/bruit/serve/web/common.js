@@ -76,6 +76,11 @@ export function program(run) {
   return file === "bruit.toml" ? run.project : `${run.project}/${file}`;
 }
 
+// "broadcast 3d"
+export const workloadOf = (run) => [run.workload, run.hunted, run.challenge].filter(Boolean).join(" ");
+// What the list calls a run, in one line: "broadcast 3d, node.py", after the name that it was given.
+export const runTitle = (run) => [run.name, workloadOf(run), program(run)].filter(Boolean).join(", ");
+
 export const runName = (run) => `${run.workload}/${run.time}`;
 // Its page. A folder may be called anything.
 export const runAddress = (run) => `/run/${encodeURIComponent(run.workload)}/${encodeURIComponent(run.time)}`;

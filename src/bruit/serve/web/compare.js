@@ -1,5 +1,5 @@
 // Two runs side by side: their figures, and every other result that differs.
-import { element, fetchJson, program, readableTime, runAddress, scroller, shortTime, showError, verdict } from "./common.js";
+import { element, fetchJson, readableTime, runAddress, runTitle, scroller, shortTime, showError, verdict } from "./common.js";
 
 const place = document.getElementById("comparison");
 
@@ -16,7 +16,7 @@ function flatten(value, path = []) {
   return [[path.join(" / "), value]];
 }
 
-const text = (value) => value === undefined ? "" : typeof value === "number" ? value.toLocaleString("en", { maximumFractionDigits: 3 }) : String(value);
+const text = (value) => value === undefined || value === null ? "" : typeof value === "number" ? value.toLocaleString("en", { maximumFractionDigits: 3 }) : String(value);
 
 function difference(a, b) {
   if (typeof a !== "number" || typeof b !== "number" || a === b) return "";
@@ -37,16 +37,17 @@ try {
   const all = [...new Set([...left.keys(), ...right.keys()])].filter(says);
   const keys = all.filter((key) => left.get(key) !== right.get(key));
   const number = (value) => element("td", { className: "number" }, value);
-  const row = (name, a, b) => element("tr", {}, element("th", {}, name), number(text(a)), number(text(b)), number(difference(a, b)));
-  place.replaceChildren(scroller(element("table", {},
+  const row = (name, a, b) => (text(a) + text(b) === "" ? null
+    : element("tr", {}, element("th", {}, name), number(text(a)), number(text(b)), number(difference(a, b))));
+  place.replaceChildren(scroller(element("table", { className: "comparison" },
     element("thead", {}, element("tr", {}, element("th", {}, ""),
       ...runs.map((run) => element("th", { className: "number" },
-        element("a", { href: runAddress(run), title: readableTime(run.time) }, run.name ?? (program(run) || run.workload)),
+        element("a", { href: runAddress(run), title: readableTime(run.time) }, runTitle(run)),
         element("div", { className: "faint" }, [run.seed && `seed ${run.seed}`, shortTime(run.time)].filter(Boolean).join(", ")))),
       element("th", { className: "number" }, "Difference"))),
     element("tbody", {},
       element("tr", {}, element("th", {}, "Verdict"), ...runs.map((run) => number(verdict(run))), number("")),
-      ...HEADLINE.map(([name, key]) => row(name, runs[0][key] ?? undefined, runs[1][key] ?? undefined)),
+      ...HEADLINE.map(([name, key]) => row(name, runs[0][key], runs[1][key])),
       element("tr", {}, element("td", { colSpan: 4 }, element("h2", {}, "Other differences"))),
       ...keys.map((key) => row(key, left.get(key), right.get(key)))))),
     element("p", { className: "faint" }, `${all.length - keys.length} other results are equal.`));

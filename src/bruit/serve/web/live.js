@@ -8,7 +8,7 @@ import { count, duration, element, milliseconds, ratio } from "./common.js";
 import { addCopyBox } from "./copy.js";
 import { countUpTo, makeFilm, nextEvent } from "./film.js";
 import { drawFrontier } from "./frontier_view.js";
-import { showPossible } from "./schedule.js";
+import { showPossible, withoutPeers, withPeers } from "./schedule.js";
 import { chosenSettings, makeForm, readAddress, STRATEGIES, strategyNames, writeAddress } from "./settings.js";
 import { frontier, pages, simulate } from "./simulator.js";
 import { drawTraffic } from "./traffic_view.js";
@@ -17,11 +17,12 @@ const at = (id) => document.getElementById(id);
 const DEADLINE = { least: 20, most: 10_000 }; // milliseconds
 const USUAL = { left: "tree", right: "rounds", deadline: "600", schedule: [] };
 const MESSAGES = 400_000; // that a film is simulated for, about
+const NODES = 100; // that a simulation may have
 const OPERATIONS = 20_000; // that a simulation may have
 
 let deadline = Number(USUAL.deadline); // milliseconds
 let ownFaults = []; // schedules that were typed, and a line for each click; the simulation adds them to the random faults
-let accepted = []; // those of the last run that was not refused
+let accepted = { ownFaults, random: "none" }; // the faults of the address, to which a refused change of them returns
 let now = 1e6; // microseconds; at first when messages are under way
 let playing = false;
 let looping = true; // until somebody takes the film into their hands
@@ -77,7 +78,8 @@ function secondsOf(settings) {
 
 function requestOf(strategy) {
   const settings = chosenSettings();
-  return { ...settings, strategy, max_latency_ms: deadline, seconds: secondsOf(settings), own_faults: ownFaults,
+  return { ...settings, strategy, max_latency_ms: deadline, seconds: secondsOf(settings),
+    own_faults: ownFaults.map((schedule) => withPeers(schedule, Math.min(settings.nodes, NODES))),
     median_latency_ms: settings.median_latency_ms ?? deadline, flush_ms: batchTimeout(settings) };
 }
 
@@ -87,7 +89,6 @@ const showError = (error) => { at("error").textContent = error ? String(error.me
 // only the latest is simulated next.
 function run() {
   ++asked;
-  writeAddress({ left: panels[0].strategy, right: panels[1].strategy, deadline: String(deadline), schedule: ownFaults }, USUAL);
   return (asking ??= answerLatest());
 }
 
@@ -104,11 +105,13 @@ async function answer(question) {
     const answers = await Promise.all(panels.map((panel) => simulate(requestOf(panel.strategy))));
     if (question !== asked) return;
     showError();
-    accepted = ownFaults;
+    // Only now, so that a reload after a refusal shows the last scene.
+    writeAddress({ left: panels[0].strategy, right: panels[1].strategy, deadline: String(deadline), schedule: ownFaults }, USUAL);
+    accepted = { ownFaults, random: at("faults").value };
     at("schedule").value = answers[1].schedule;
     commands.forEach((box, i) => { box.value = answers[i].command; });
     link.value = location.origin + location.pathname + location.hash; // The query may have the server's token.
-    showOmittedFaults(answers[1]);
+    showOmissions(answers[1]);
     panels.forEach((panel, i) => panel.take(makeFilm(answers[i]), deadline));
     chosen = chosen.filter((node) => node < answers[0].nodes.length);
     showRun();
@@ -118,7 +121,9 @@ async function answer(question) {
     showError(error);
     document.querySelector("main").classList.add("refused");
     play(false);
-    ownFaults = accepted;
+    if (ownFaults !== accepted.ownFaults) at("faults").value = accepted.random;
+    ({ ownFaults } = accepted);
+    if (!isReady()) at("schedule").value = ownFaults.join("\n"); // so that those of a link can be corrected
   }
 }
 
@@ -205,11 +210,12 @@ function showVerdict() {
 }
 
 // The faults stay in the address, and return with a scene that has room for them.
-function showOmittedFaults({ omitted_faults: omitted, nodes, load_us: load }) {
+function showOmissions({ omitted_faults: omitted, nodes, load_us: load }) {
   const more = omitted.length > 3 ? `, and ${omitted.length - 3} more` : "";
-  const reason = load < Math.floor(chosenSettings().seconds * 1000) * 1000 ? " The page has shortened the load to limit the number of messages." : "";
-  at("omitted").textContent = omitted.length === 0 ? ""
-    : `This run has ${nodes.length} nodes and ${load / 1e6} s of load, so it leaves out: ${omitted.slice(0, 3).join("; ")}${more}.${reason}`;
+  const reason = load < Math.floor(chosenSettings().seconds * 1000) * 1000 ? `The page has shortened the load to ${load / 1e6} s, to limit the number of messages.` : "";
+  const lines = omitted.slice(0, 3).map((line) => withoutPeers(line, nodes.length));
+  const faults = omitted.length === 0 ? "" : `This run has ${nodes.length} nodes and ${load / 1e6} s of load, so it leaves out: ${lines.join("; ")}${more}.`;
+  at("omitted").textContent = `${faults} ${reason}`.trim();
 }
 
 function showFigures() {
@@ -316,6 +322,12 @@ function replaceFaults(schedules) {
   run();
 }
 
+// The text lacks the faults that this scene has left out, so those are kept.
+function applySchedule() {
+  const { omitted_faults: omitted = [], nodes = [] } = films()[1] ?? {};
+  replaceFaults([at("schedule").value.replace(/ +/g, " "), ...omitted].map((text) => withoutPeers(text, nodes.length)));
+}
+
 const inRange = (time) => Math.min(DEADLINE.most, Math.max(DEADLINE.least, time));
 const sliderOf = (time) => Math.log(time / DEADLINE.least) / Math.log(DEADLINE.most / DEADLINE.least);
 function showDeadline() {
@@ -356,7 +368,7 @@ at("time").addEventListener("input", () => { takeOver(); moveTo(Number(at("time"
 at("play").addEventListener("click", () => { looping = false; play(!playing); });
 at("back").addEventListener("click", () => stepTo(-1));
 at("forth").addEventListener("click", () => stepTo(1));
-at("apply").addEventListener("click", () => replaceFaults([at("schedule").value.replace(/ +/g, " ")]));
+at("apply").addEventListener("click", applySchedule);
 at("clear").addEventListener("click", () => replaceFaults([]));
 at("value").addEventListener("change", () => {
   const value = films()[0]?.byText.get(at("value").value);
@@ -387,6 +399,7 @@ function followAddress() {
   const address = readAddress(USUAL);
   deadline = inRange(Number(address.deadline) || Number(USUAL.deadline));
   ownFaults = address.schedule;
+  accepted = { ownFaults, random: at("faults").value };
   chosen = [];
   retuned = "";
   ["left", "right"].forEach((side, i) => {

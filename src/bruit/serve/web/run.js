@@ -1,9 +1,14 @@
 // One run: its verdict, its figures, its files.
-import { count, element, fetchJson, milliseconds, ratio, readableTime, reasons, replayCommands, scroller, showError, verdict } from "./common.js";
+import { count, element, fetchJson, milliseconds, ratio, readableTime, reasons, replayCommands, runTitle, scroller, showError, verdict } from "./common.js";
 
 const place = document.getElementById("run");
 const [, , workload, time] = location.pathname.split("/").map(decodeURIComponent);
-document.getElementById("title").textContent = `${workload}, ${readableTime(time)}`;
+
+function showTitle(name) {
+  document.getElementById("title").textContent = `${name}, ${readableTime(time)}`;
+  document.title = `${name} · bruit`;
+}
+showTitle(workload);
 
 function size(bytes) {
   return bytes < 10_000 ? `${count(bytes)} bytes` : bytes < 10_000_000 ? `${count(Math.round(bytes / 1000))} kB` : `${count(Math.round(bytes / 1e6))} MB`;
@@ -15,24 +20,26 @@ function checkHistory(hasReport) {
   const box = element("div", { id: "check" }, element("p", { className: "faint" }, "Checking the history …"));
   fetchJson(`/api/check/${name}`).then((check) => box.replaceChildren(...[
     element("p", {}, `The verdict of bruit's check is ${check.verdict}.`),
-    reasons({ why: [...check.words.split("\n").filter(Boolean), ...check.notes.map((text) => `Note: ${text}`)] }),
     hasReport ? null : element("p", {}, element("a", { href: `/report/${name}`, className: "button" }, "Open the report"), element("span", { className: "faint" }, " with pictures and charts")),
+    reasons({ why: [...check.words.split("\n").filter(Boolean), ...check.notes.map((text) => `Note: ${text}`)] }),
   ].filter(Boolean)), (error) => box.replaceChildren(element("p", { className: "faint" }, `bruit did not check the history: ${error.message}`)));
   return box;
 }
 
 try {
   const run = await fetchJson(`/api/run/${encodeURIComponent(workload)}/${encodeURIComponent(time)}`);
+  showTitle(runTitle(run));
   const link = (name) => `/store/${[workload, time, ...name.split("/")].map(encodeURIComponent).join("/")}`;
   // What a run does not have, such as the latency of a counter, has no line.
   const line = (name, value, show = String) => ((value ?? null) === null ? null : element("tr", {}, element("th", {}, name), element("td", {}, show(value))));
   const report = run.files.find((file) => file.name.split("/").at(-1) === "report.html");
   place.replaceChildren(...[
     element("p", { className: "outcome" }, verdict(run)),
+    // Before the reasons, which can fill several screens.
+    report ? element("p", {}, element("a", { href: link(report.name), className: "button" }, "Open the report"), element("span", { className: "faint" }, " with charts and every message")) : null,
     reasons(run),
     ...replayCommands(run),
     run.results && !run.verdict && run.files.some((file) => /^history\.(edn|jsonl?|txt)(\.gz)?$/.test(file.name)) ? checkHistory(Boolean(report)) : null,
-    report ? element("p", {}, element("a", { href: link(report.name), className: "button" }, "Open the report"), element("span", { className: "faint" }, " with charts and every message")) : null,
     scroller(element("table", { className: "figures" }, element("tbody", {},
       line("Name", run.name),
       line("Program", run.program),

@@ -1,5 +1,5 @@
 // The list of runs: sorted by any column, filtered by any word; two of them can be compared.
-import { count, element, fetchJson, program, ratio, readableTime, replayCommands, runAddress, runName, shortTime, showError, verdict } from "./common.js";
+import { count, element, fetchJson, program, ratio, readableTime, replayCommands, runAddress, runName, shortTime, showError, verdict, workloadOf } from "./common.js";
 
 const place = document.getElementById("runs");
 const submit = document.getElementById("submit");
@@ -14,7 +14,7 @@ const COLUMNS = [
     element("a", { href: runAddress(run), className: run.name ? "name" : "", title: readableTime(run.time) }, run.name ?? shortTime(run.time)),
     run.name ? element("div", { className: "faint" }, shortTime(run.time)) : null] },
   { head: "Verdict", key: (run) => verdict(run).textContent, cell: verdictCell },
-  { head: "Workload", key: (run) => run.challenge ?? run.workload, cell: (run) => [[run.workload, run.hunted, run.challenge].filter(Boolean).join(" ")] },
+  { head: "Workload", key: (run) => run.challenge ?? run.workload, cell: (run) => [workloadOf(run)] },
   { head: "Program", key: program, cell: (run) => [element("span", { title: run.program ?? "" }, program(run))] },
   { head: "Nodes", number: true, key: (run) => run.nodes, cell: (run) => [count(run.nodes)] },
   { head: "Rate", number: true, wide: true, key: (run) => run.rate, cell: (run) => [count(run.rate)] },
@@ -79,12 +79,16 @@ function order(a, b) {
   return descending ? -rising : rising;
 }
 
-// Every word of the filter is somewhere in what the row says. The name of a verdict selects that verdict.
+// Every term of the filter is somewhere in what the row says. The name of a verdict selects that verdict, and `seed 1`
+// and `5 nodes` select exactly that number.
 function matches(run) {
-  const text = JSON.stringify([run.workload, run.hunted, run.challenge, run.name, run.time, readableTime(run.time), program(run), run.program,
-    verdict(run).textContent, run.why, run.warnings, `seed ${run.seed}`, `${run.nodes} nodes`]).toLowerCase();
-  return filter.value.toLowerCase().split(/\s+/)
-    .every((word) => VERDICTS.includes(word) ? verdict(run).classList.contains(word) : text.includes(word));
+  const text = [workloadOf(run), run.name, run.time, readableTime(run.time), program(run), run.program, verdict(run).textContent,
+    run.why, run.missed, run.warnings, replayCommands(run)[0]?.title, `seed ${run.seed}`, `${run.nodes} nodes`].flat().join("\n").toLowerCase();
+  return [...filter.value.toLowerCase().matchAll(/seed\s+(\d+)(?!\S)|(\d+)\s+nodes?(?!\S)|\S+/g)].every(([term, seed, nodes]) => {
+    if (seed) return String(run.seed) === seed;
+    if (nodes) return run.nodes === Number(nodes);
+    return VERDICTS.includes(term) ? verdict(run).classList.contains(term) : text.includes(term);
+  });
 }
 
 function show() {

@@ -2,16 +2,22 @@
 import { element } from "./common.js";
 import { brokenAt } from "./film.js";
 
+// The page writes an isolation as `cut n3 <-> others`, so that it remains one when the number of nodes changes.
+const othersThan = (node, count) => Array.from({ length: Math.max(count, 2) }, (_, i) => `n${i}`).filter((name) => name !== node).join(",");
+export const withPeers = (schedule, count) => schedule.replace(/\b(n\d+) <-> others\b/g, (_, node) => `${node} <-> ${othersThan(node, count)}`);
+// The reverse. Between two nodes, a cut is as much that of one link.
+export const withoutPeers = (schedule, count) => schedule.replace(/\b(n\d+) <-> (n\d+(?:,n\d+)+)(?![\w,])/g,
+  (links, node, peers) => (peers === othersThan(node, count) ? `${node} <-> others` : links));
+
 // What can be done to the chosen nodes (one or two) at a moment: [[title, fault], ...].
 function possible(film, time, chosen) {
   const { cut, dead, frozen } = brokenAt(film, time);
   const [a, b] = chosen.map((node) => film.nodes[node]);
   if (chosen.length === 1) {
-    const others = film.nodes.filter((name) => name !== a).join(",");
     return [
       dead.includes(chosen[0]) ? ["Restart", `restart ${a}`] : ["Kill", `kill ${a}`],
       frozen.includes(chosen[0]) ? ["Resume", `resume ${a}`] : ["Pause node", `pause ${a}`],
-      ...(others === "" ? [] : [["Isolate", `cut ${a} <-> ${others}`], ["Heal its links", `mend ${a} <-> ${others}`]]),
+      ...(film.nodes.length === 1 ? [] : [["Isolate", `cut ${a} <-> others`], ["Heal its links", `mend ${a} <-> others`]]),
     ];
   }
   const isCut = cut.some((link) => chosen.every((node) => link.includes(node)));
