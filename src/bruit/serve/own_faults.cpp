@@ -31,6 +31,13 @@ workbench::Scenario parse_in_largest_scene(const std::string& text,
                     : workbench::parse_scenario_body(text, bounds);
 }
 
+std::string line_of_operation(const workbench::TimedOperation& operation,
+                              std::span<const std::string> nodes) {
+  const std::string client =
+      operation.is_for_node ? nodes[operation.client] : std::to_string(operation.client);
+  return core::format_duration(operation.at) + " client " + client + ' ' + to_text(operation.what);
+}
+
 }  // namespace
 
 std::vector<std::string> add_own_faults(std::span<const std::string> schedules,
@@ -62,10 +69,7 @@ std::vector<std::string> add_own_faults(std::span<const std::string> schedules,
       if (operation.at < load.time_limit && operation.client < load.concurrency) {
         scenario.operations->push_back(operation);
       } else {
-        const std::string client =
-            operation.is_for_node ? nodes[operation.client] : std::to_string(operation.client);
-        omitted.push_back(core::format_duration(operation.at) + " client " + client + ' ' +
-                          to_text(operation.what));
+        omitted.push_back(line_of_operation(operation, nodes));
       }
     }
   }
