@@ -471,8 +471,7 @@ void add_challenge_command(CLI::App& app, int& exit_code) {
   command->footer(
       "A challenge passes if the run is valid and below every limit. The message limit applies to "
       "both `servers` and `all`. Once 3d or 3e has passed, a second test adds partitions, and has "
-      "no "
-      "limits. See docs/broadcast/README.md.\n"
+      "no limits. See docs/broadcast/README.md.\n"
       "Exit status: 0 all passed, 1 a challenge failed, 2 interrupted, stopped by a message storm "
       "or unable to use virtual time, 254 invalid arguments, 255 a test could not be completed.");
   command->callback([state, &exit_code] { exit_code = state->run(); });

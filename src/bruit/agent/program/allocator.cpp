@@ -20,8 +20,7 @@ namespace bruit::agent {
 namespace {
 
 // Smaller rows stay with mimalloc, which is faster and has no header. It has few sizes for them,
-// and
-// --key-bytes counts several times their memory.
+// and --key-bytes counts several times their memory.
 constexpr std::size_t heap_row_bytes_min = 112;
 
 // It is set before the second thread starts. It is never destroyed, because rows may outlive

@@ -7,8 +7,8 @@ namespace bruit::agent {
 
 class Server;
 
-// Calls `done` when the agent has executed the requests of the clients that have gone, or after 2
-// s. Unlike a connected client, such a client cannot notice the stop and retry.
+// Calls `done` when the agent has executed the requests of the clients that have gone, or after
+// 2 s. Unlike a connected client, such a client cannot notice the stop and retry.
 void drain_departed_clients(Server& server, std::function<void()> done);
 
 // Sends the subscribers what has arrived for them, and tells the mesh what they still lack, which

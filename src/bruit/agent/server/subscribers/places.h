@@ -6,11 +6,9 @@
 //             orderly stop and about once per second while either changes. The next process has one
 //             place for each. All places of a channel begin where its slowest subscriber was.
 // P2 Closed   A subscription counts for 5 s after its connection has closed, unless a new one of
-// its
-//             channel has replaced it. A client that keeps reconnecting thus leaves one place.
+//             its channel has replaced it. A client that keeps reconnecting thus leaves one place.
 // P3 Use      A place is used up when its messages are in the client's socket. It is vacant again
-// if
-//             the connection ends before that.
+//             if the connection ends before that.
 // P4 Vacant   A vacant place lasts until the window ends, and survives a further restart.
 // P5 Crash    After a crash, a channel without a record has one place, from the last record on.
 // P6 Earlier  If the previous process has left no record, every subscription resumes. For P4, each
