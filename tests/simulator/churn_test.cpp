@@ -288,6 +288,8 @@ TEST(ChurnSlow, AWeekLeavesRostersAndMessagesBounded) {
   options.strategy.rounds.retention.horizon = 3h;
   options.only_invariants = true;
   options.expectations.idle_rate = 1;
+  // The cluster is idle during most changes, so the next value may have to wait for the sweep.
+  options.expectations.calm_latency = core::convergence_bound(options.strategy.rounds, 6, 1);
   DailyLog log;
   const SimulationResult result = simulate(options, &log);
   EXPECT_EQ(result.invariants.total(), 0U) << describe_failure(result);
