@@ -221,7 +221,8 @@ TEST(FailedTests, ThoseOfAnUnknownRunnerDifferInAnyLineButNotInTheirNumbers) {
 TEST(FailedTests, TheStruckServiceCountsUnlessTheCheckHasUsedItsOwnWords) {
   const auto differ = [](const char* message) {
     const auto key = [&](const char* service) {
-      return key_of({.message = message, .command = "sh verify.sh", .struck_service = service});
+      return key_of(
+          {.kind = {}, .message = message, .command = "sh verify.sh", .struck_service = service});
     };
     return key("orders") != key("payments");
   };
