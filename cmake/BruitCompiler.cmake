@@ -72,13 +72,18 @@ if(BRUIT_FUZZ)
   add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
 
-# bruit_library(NAME [INSTALLED HEADER...]): a static library of every .cpp below the calling folder.
+# bruit_library(NAME [EXCLUDED FOLDER] [INSTALLED HEADER...]): a static library of every .cpp below the calling folder,
+# apart from those below FOLDER.
 #
 # INSTALLED are the headers that users see, relative to src/bruit; each may include only others of them. Without,
 # the library is not installed. The target all_verify_interface_header_sets compiles each installed header alone.
 function(bruit_library name)
-  cmake_parse_arguments(PARSE_ARGV 1 argument "" "" INSTALLED)
+  cmake_parse_arguments(PARSE_ARGV 1 argument "" EXCLUDED INSTALLED)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
+  if(argument_EXCLUDED)
+    file(GLOB_RECURSE excluded "${CMAKE_CURRENT_SOURCE_DIR}/${argument_EXCLUDED}/*.cpp")
+    list(REMOVE_ITEM sources ${excluded})
+  endif()
   set(folder "${PROJECT_SOURCE_DIR}/src")
   list(TRANSFORM argument_INSTALLED PREPEND "${folder}/bruit/")
   add_library(${name} STATIC ${sources})

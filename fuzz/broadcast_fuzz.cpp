@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/broadcast_node/broadcast_codec.h"
-#include "bruit/broadcast_node/broadcast_node.h"
 #include "bruit/maelstrom/codec.h"
+#include "bruit/node/broadcast_codec.h"
+#include "bruit/node/broadcast_node.h"
 #include "fuzz/require.h"
 
 using namespace bruit;

@@ -13,17 +13,17 @@ CENTRE, WIDTH, HEIGHT, ROW = 430, 120, 26, 40
 # Where each stands: the middle of its box, and its row from below.
 PLACES = {
     "core": (500, 0), "maelstrom": (CENTRE, 1), "platform": (690, 0.9), "journal": (815, 2),
-    "broadcast_node": (190, 2), "mesh": (800, 3), "agent": (800, 4), "sandbox": (85, 1.6),
+    "node": (190, 2), "mesh": (800, 3), "agent": (800, 4), "sandbox": (85, 1.6),
     "basics": (CENTRE, 2), "checkers": (CENTRE, 3), "workbench/options": (CENTRE, 4.2),
     "workbench/network": (CENTRE, 5.2), "workbench/faults": (CENTRE, 6.2), "workbench/record": (580, 7.2),
     "workbench/trace": (CENTRE, 7.2), "workbench/nodes": (280, 8.2), "workbench/warnings": (CENTRE, 8.2),
     "workbench/workloads": (CENTRE, 9.2), "workbench/engine": (CENTRE, 10.2), "workbench/judge": (CENTRE, 11.2),
     "workbench/runs": (CENTRE, 12.2), "simulator": (CENTRE, 13.4), "report": (640, 13.4), "search": (CENTRE, 14.4),
-    "application": (130, 15.4), "simulation": (330, 15.6), "serve": (640, 15.4), "playground": (720, 16.4),
-    "cli": (CENTRE, 17.4), "terminal": (930, 3), "flag_parsers": (930, 6), "node_program": (915, 14.8),
+    "application": (130, 15.4), "simulation": (330, 15.6), "serve": (640, 15.4),
+    "cli": (CENTRE, 17.4), "terminal": (930, 3), "node/program": (915, 14.8),
 }
 WIDE = {"core": 980}
-NOTES = {"core": "core: broadcast as state machines, without clock, randomness or I/O"}
+NOTES = {"core": "core: broadcast as state machines, without clock, randomness or I/O", "node/program": "node/program"}
 TOP = 17.4 * ROW + 36
 STYLE = """
 text { font: 14px system-ui, sans-serif; fill: #1d1f21; text-anchor: middle } .paper { fill: #fdfdfc }
@@ -36,8 +36,8 @@ text { font: 14px system-ui, sans-serif; fill: #1d1f21; text-anchor: middle } .p
 
 
 def part_of(room):
-    """Rooms of the workbench are drawn one by one, other parts as a whole."""
-    return "/".join(room.split("/")[:2 if room.startswith("workbench/") else 1])
+    """Rooms of the workbench and of the node are drawn one by one, other parts as a whole."""
+    return "/".join(room.split("/")[:2 if room.startswith(("workbench/", "node/")) else 1])
 
 
 def read_rooms(source):

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/maelstrom/codec.h"
+#include "bruit/node/broadcast_codec.h"
 
 namespace bruit::maelstrom {
 

@@ -1,4 +1,4 @@
-#include "bruit/broadcast_node/broadcast_codec.h"
+#include "bruit/node/broadcast_codec.h"
 
 #include <gtest/gtest.h>
 

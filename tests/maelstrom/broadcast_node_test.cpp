@@ -1,4 +1,4 @@
-#include "bruit/broadcast_node/broadcast_node.h"
+#include "bruit/node/broadcast_node.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

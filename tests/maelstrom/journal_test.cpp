@@ -1,5 +1,5 @@
 // A broadcast node with a journal: who is answered when, and what it does when the disk fails.
-#include "bruit/broadcast_node/broadcast_node.h"
+#include "bruit/node/broadcast_node.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -6,7 +6,7 @@
 #include <cctype>
 #include <string>
 
-#include "bruit/broadcast_node/broadcast_node.h"
+#include "bruit/node/broadcast_node.h"
 #include "maelstrom/driven_node.h"
 
 namespace bruit::maelstrom::numbers_test {

@@ -1,5 +1,5 @@
 // The JSON form of the messages of `rounds`.
-#include "bruit/broadcast_node/rounds_codec.h"
+#include "bruit/node/rounds_codec.h"
 
 #include <gtest/gtest.h>
 

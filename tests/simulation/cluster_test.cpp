@@ -9,8 +9,8 @@
 #include <string_view>
 #include <tuple>
 
-#include "bruit/broadcast_node/broadcast_node.h"
 #include "bruit/maelstrom/kv.h"
+#include "bruit/node/broadcast_node.h"
 
 namespace bruit::simulation::cluster_test {
 namespace {

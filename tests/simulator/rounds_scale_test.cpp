@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/core/strategies/rounds/layout.h"
 #include "bruit/core/strategies/rounds/planner.h"
 #include "bruit/core/timing.h"
+#include "bruit/node/broadcast_codec.h"
 #include "bruit/simulator/simulation.h"
 #include "bruit/workbench/options/test_options.h"
 

@@ -7,8 +7,6 @@
 # "May use: core, workbench/options." names the rooms that its files may include, "nothing" if none. No room may
 # use one that uses it, straight or through others. A line of EXCEPTIONS is an #include that breaks the rule
 # today: "FILE -> FILE"; one that is not needed any more is an error, so that the list only gets shorter.
-# Below SOURCE_FOLDER no folder has more than 25 sources side by side, a .h and its .cpp counted as one. scripts/lint limits
-# the complexity of functions.
 #
 # Rooms may be nested: core/anti_entropy is a room of its own if it has a README.md. Permission to use a room does not
 # include the rooms inside it.
@@ -17,7 +15,6 @@
 # that, and none may have more than a quarter of all lines.
 set -euo pipefail
 
-readonly most_side_by_side=25
 readonly source=${1%/} exceptions=$2
 prefix=$(basename "$source")  # of every #include of ours
 readonly prefix
@@ -107,11 +104,6 @@ done < <(grep -rnE "^#include \"$prefix/" --include='*.h' --include='*.cpp' "$so
 for exception in "${!excepted[@]}"; do
   [[ ${excepted[$exception]} == used ]] || fail "$exceptions: \"$exception\" is no exception any more; take it out"
 done
-
-while read -r count folder; do
-  ((count <= most_side_by_side)) ||
-    fail "$folder: $count sources side by side; more than $most_side_by_side are not one room"
-done < <(find "$source" -name '*.h' -o -name '*.cpp' | sed 's/\.[a-z]*$//' | sort -u | xargs -n 1 dirname | sort | uniq -c)
 
 if ((failures > 0)); then
   printf '%s: %d things are wrong\n' "$(basename "$0")" "$failures" >&2

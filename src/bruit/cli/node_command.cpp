@@ -7,8 +7,8 @@
 
 #include "bruit/cli/commands.h"
 #include "bruit/cli/reference_nodes.h"
-#include "bruit/node_program/node_main.h"
-#include "bruit/node_program/node_program.h"
+#include "bruit/node/program/node_main.h"
+#include "bruit/node/program/node_program.h"
 #include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {

@@ -14,10 +14,10 @@
 
 #include "bruit/cli/commands.h"
 #include "bruit/cli/output/exit_codes.h"
-#include "bruit/flag_parsers/number_check.h"
 #include "bruit/serve/server.h"
 #include "bruit/serve/site.h"
 #include "bruit/serve/token.h"
+#include "bruit/terminal/flags/number_check.h"
 #include "bruit/terminal/screen.h"
 
 namespace bruit::cli {

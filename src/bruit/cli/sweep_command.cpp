@@ -31,9 +31,9 @@
 #include "bruit/cli/output/output_file.h"
 #include "bruit/cli/output/sweep_plot.h"
 #include "bruit/cli/output/sweep_report.h"
-#include "bruit/flag_parsers/number_check.h"
 #include "bruit/simulator/sweep/sweep.h"
 #include "bruit/simulator/sweep/sweep_part.h"
+#include "bruit/terminal/flags/number_check.h"
 #include "bruit/terminal/screen.h"
 
 namespace bruit::cli {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "bruit/broadcast_node/broadcast_node.h"
+#include "bruit/node/broadcast_node.h"
 
 namespace bruit::workbench {
 

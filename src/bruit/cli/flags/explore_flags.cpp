@@ -10,7 +10,7 @@
 
 #include "bruit/basics/typed_text.h"
 #include "bruit/cli/flags/fault_names.h"
-#include "bruit/flag_parsers/read_number.h"
+#include "bruit/terminal/flags/read_number.h"
 
 namespace bruit::cli {
 namespace {

@@ -18,8 +18,8 @@
 
 #include "bruit/basics/input_file.h"
 #include "bruit/cli/flags/fault_names.h"
-#include "bruit/flag_parsers/duration_option.h"
-#include "bruit/flag_parsers/number_check.h"
+#include "bruit/terminal/flags/duration_option.h"
+#include "bruit/terminal/flags/number_check.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/scenario_text.h"

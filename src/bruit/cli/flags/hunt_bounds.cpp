@@ -4,8 +4,8 @@
 
 #include "bruit/basics/phrases.h"
 #include "bruit/core/duration.h"
-#include "bruit/flag_parsers/duration_option.h"
-#include "bruit/flag_parsers/number_check.h"
+#include "bruit/terminal/flags/duration_option.h"
+#include "bruit/terminal/flags/number_check.h"
 
 namespace bruit::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "bruit/cli/flags/fault_flags.h"
-#include "bruit/flag_parsers/idle_flag.h"
+#include "bruit/terminal/flags/idle_flag.h"
 #include "bruit/workbench/options/test_options.h"
 
 namespace bruit::cli {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <stdexcept>
 
-#include "bruit/flag_parsers/read_number.h"
+#include "bruit/terminal/flags/read_number.h"
 
 namespace bruit::cli {
 namespace {

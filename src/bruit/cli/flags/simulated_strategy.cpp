@@ -8,9 +8,9 @@
 #include "bruit/basics/figures.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/strategies/rounds/planner.h"
-#include "bruit/flag_parsers/duration_option.h"
-#include "bruit/flag_parsers/idle_flag.h"
-#include "bruit/node_program/strategy_flags.h"
+#include "bruit/node/program/strategy_flags.h"
+#include "bruit/terminal/flags/duration_option.h"
+#include "bruit/terminal/flags/idle_flag.h"
 #include "bruit/terminal/screen.h"
 
 namespace bruit::cli {

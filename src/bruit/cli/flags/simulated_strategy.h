@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "bruit/core/strategy_options.h"
-#include "bruit/flag_parsers/idle_flag.h"
 #include "bruit/simulator/simulation.h"
+#include "bruit/terminal/flags/idle_flag.h"
 
 namespace bruit::cli {
 

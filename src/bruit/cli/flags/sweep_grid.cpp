@@ -16,9 +16,9 @@
 #include "bruit/cli/flags/simulation_flags.h"
 #include "bruit/cli/flags/value_list.h"
 #include "bruit/core/make_strategy.h"
-#include "bruit/flag_parsers/every_option.h"
-#include "bruit/flag_parsers/idle_flag.h"
-#include "bruit/node_program/strategy_flags.h"
+#include "bruit/node/program/strategy_flags.h"
+#include "bruit/terminal/flags/every_option.h"
+#include "bruit/terminal/flags/idle_flag.h"
 
 namespace bruit::cli {
 namespace {

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/flag_parsers/idle_flag.h"
 #include "bruit/simulator/simulation.h"
+#include "bruit/terminal/flags/idle_flag.h"
 
 namespace bruit::cli {
 

@@ -17,9 +17,9 @@
 #include "bruit/checkers/txn/consistency_model.h"
 #include "bruit/cli/flags/complete_flags.h"
 #include "bruit/cli/flags/fault_names.h"
-#include "bruit/flag_parsers/duration_option.h"
-#include "bruit/flag_parsers/number_check.h"
-#include "bruit/flag_parsers/read_number.h"
+#include "bruit/terminal/flags/duration_option.h"
+#include "bruit/terminal/flags/number_check.h"
+#include "bruit/terminal/flags/read_number.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/options/node_list.h"
 

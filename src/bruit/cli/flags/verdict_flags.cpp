@@ -6,8 +6,8 @@
 #include <chrono>
 
 #include "bruit/basics/phrases.h"
-#include "bruit/flag_parsers/duration_option.h"
-#include "bruit/flag_parsers/number_check.h"
+#include "bruit/terminal/flags/duration_option.h"
+#include "bruit/terminal/flags/number_check.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/judge/judge.h"
 #include "bruit/workbench/options/node_list.h"

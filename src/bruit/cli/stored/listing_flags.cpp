@@ -8,7 +8,7 @@
 #include <chrono>
 #include <cstdint>
 
-#include "bruit/flag_parsers/duration_option.h"
+#include "bruit/terminal/flags/duration_option.h"
 
 namespace bruit::cli {
 

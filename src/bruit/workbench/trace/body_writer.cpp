@@ -7,8 +7,8 @@
 #include <utility>
 #include <variant>
 
-#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/checkers/history/edn_json.h"
+#include "bruit/node/broadcast_codec.h"
 #include "bruit/workbench/network/client_codec.h"
 
 namespace bruit::workbench {

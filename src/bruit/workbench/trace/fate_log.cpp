@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "bruit/basics/excerpt.h"
-#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/maelstrom/json.h"
+#include "bruit/node/broadcast_codec.h"
 
 namespace bruit::workbench {
 namespace {

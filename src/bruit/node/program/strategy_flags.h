@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "bruit/core/strategy_options.h"
-#include "bruit/flag_parsers/idle_flag.h"
+#include "bruit/terminal/flags/idle_flag.h"
 
 namespace bruit::cli {
 

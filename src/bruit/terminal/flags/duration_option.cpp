@@ -1,4 +1,4 @@
-#include "bruit/flag_parsers/duration_option.h"
+#include "bruit/terminal/flags/duration_option.h"
 
 #include <fmt/format.h>
 

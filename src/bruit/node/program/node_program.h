@@ -6,7 +6,7 @@
 
 #include "bruit/core/make_strategy.h"
 #include "bruit/maelstrom/run.h"
-#include "bruit/node_program/storage_flags.h"
+#include "bruit/node/program/storage_flags.h"
 
 namespace bruit::cli {
 

@@ -1,4 +1,4 @@
-#include "bruit/flag_parsers/size_option.h"
+#include "bruit/terminal/flags/size_option.h"
 
 #include <CLI/Error.hpp>
 #include <stdexcept>

@@ -1,4 +1,4 @@
-#include "bruit/node_program/storage_flags.h"
+#include "bruit/node/program/storage_flags.h"
 
 #include <CLI/App.hpp>
 #include <charconv>

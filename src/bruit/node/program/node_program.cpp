@@ -1,14 +1,14 @@
-#include "bruit/node_program/node_program.h"
+#include "bruit/node/program/node_program.h"
 
 #include <CLI/Config.hpp>
 #include <memory>
 #include <random>
 #include <string>
 
-#include "bruit/broadcast_node/broadcast_node.h"
-#include "bruit/flag_parsers/every_option.h"
-#include "bruit/node_program/node_main.h"
-#include "bruit/node_program/strategy_flags.h"
+#include "bruit/node/broadcast_node.h"
+#include "bruit/node/program/node_main.h"
+#include "bruit/node/program/strategy_flags.h"
+#include "bruit/terminal/flags/every_option.h"
 #include "bruit/terminal/help_formatter.h"
 #include "bruit/terminal/screen.h"
 

@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "bruit/core/strategy_options.h"
-#include "bruit/broadcast_node/broadcast_node.h"
 #include "bruit/maelstrom/run.h"
+#include "bruit/node/broadcast_node.h"
 
 namespace CLI {
 class App;

@@ -1,4 +1,4 @@
-#include "bruit/broadcast_node/broadcast_codec.h"
+#include "bruit/node/broadcast_codec.h"
 
 #include <array>
 #include <utility>
@@ -6,7 +6,7 @@
 
 #include "bruit/maelstrom/errors.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/broadcast_node/rounds_codec.h"
+#include "bruit/node/rounds_codec.h"
 
 namespace bruit::maelstrom {
 namespace {

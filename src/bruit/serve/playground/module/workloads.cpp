@@ -1,8 +1,8 @@
 // The playground spreads values and does nothing else. This takes the place of
 // workbench/workloads/workloads.cpp and checkers/table.cpp, which would bring all other
 // workloads and their checkers along.
-#include "bruit/workbench/workloads/workloads.h"
 #include "bruit/checkers/kafka/past_exceptions.h"
+#include "bruit/workbench/workloads/workloads.h"
 
 #include "bruit/checkers/counter/counter_bounds.h"
 #include "bruit/checkers/model_remark.h"

@@ -1,4 +1,4 @@
-#include "bruit/broadcast_node/rounds_codec.h"
+#include "bruit/node/rounds_codec.h"
 
 #include <concepts>
 #include <cstdint>
@@ -6,12 +6,12 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/core/described.h"
 #include "bruit/core/member/fences.h"
 #include "bruit/maelstrom/errors.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/maelstrom/message.h"
+#include "bruit/node/broadcast_codec.h"
 
 namespace bruit::maelstrom {
 namespace {

@@ -1,12 +1,12 @@
-#include "bruit/broadcast_node/broadcast_node.h"
+#include "bruit/node/broadcast_node.h"
 
 #include <algorithm>
 #include <cstdint>
 #include <utility>
 
 #include "bruit/core/value_set.h"
-#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/maelstrom/numbers/natural_order.h"
+#include "bruit/node/broadcast_codec.h"
 
 namespace bruit::maelstrom {
 namespace {

@@ -9,7 +9,7 @@ set(CMAKE_CXX_FLAGS_RELEASE -DNDEBUG)  # clang gives what is linked with -O to w
 
 # The rooms that a simulation of broadcasts takes, without what needs threads, files and the checkers
 # of other workloads.
-get_filename_component(source ../.. ABSOLUTE)
+get_filename_component(source ../../.. ABSOLUTE)
 file(GLOB_RECURSE core CONFIGURE_DEPENDS "${source}/core/*.cpp")
 file(GLOB rooms CONFIGURE_DEPENDS
   "${source}/basics/*.cpp" "${source}/workbench/options/*.cpp" "${source}/checkers/history/*.cpp"

@@ -1,4 +1,4 @@
-#include "bruit/flag_parsers/every_option.h"
+#include "bruit/terminal/flags/every_option.h"
 
 #include <CLI/App.hpp>
 #include <algorithm>

@@ -1,4 +1,4 @@
-#include "bruit/node_program/strategy_flags.h"
+#include "bruit/node/program/strategy_flags.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -14,10 +14,10 @@
 
 #include "bruit/core/duration.h"
 #include "bruit/core/make_strategy.h"
-#include "bruit/flag_parsers/duration_option.h"
-#include "bruit/flag_parsers/idle_flag.h"
-#include "bruit/flag_parsers/number_check.h"
-#include "bruit/flag_parsers/size_option.h"
+#include "bruit/terminal/flags/duration_option.h"
+#include "bruit/terminal/flags/idle_flag.h"
+#include "bruit/terminal/flags/number_check.h"
+#include "bruit/terminal/flags/size_option.h"
 #include "bruit/terminal/screen.h"
 
 namespace bruit::cli {

@@ -1,10 +1,10 @@
-#include "bruit/flag_parsers/number_check.h"
+#include "bruit/terminal/flags/number_check.h"
 
 #include <fmt/format.h>
 
 #include <string>
 
-#include "bruit/flag_parsers/read_number.h"
+#include "bruit/terminal/flags/read_number.h"
 
 namespace bruit::cli {
 namespace {
