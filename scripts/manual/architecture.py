@@ -12,7 +12,7 @@ from pathlib import Path
 CENTRE, WIDTH, HEIGHT, ROW = 430, 120, 26, 40
 # Where each stands: the middle of its box, and its row from below.
 PLACES = {
-    "core": (500, 0), "maelstrom": (CENTRE, 1), "platform": (690, 0.9), "journal": (815, 2),
+    "text": (500, -1), "core": (500, 0), "maelstrom": (CENTRE, 1), "platform": (690, 0.9), "journal": (815, 2),
     "node": (190, 2), "mesh": (800, 3), "agent": (800, 4), "sandbox": (85, 1.6),
     "basics": (CENTRE, 2), "checkers": (CENTRE, 3), "workbench/options": (CENTRE, 4.2),
     "workbench/network": (CENTRE, 5.2), "workbench/faults": (CENTRE, 6.2), "workbench/record": (580, 7.2),
@@ -22,7 +22,7 @@ PLACES = {
     "application": (130, 15.4), "simulation": (330, 15.6), "serve": (640, 15.4),
     "cli": (CENTRE, 17.4), "terminal": (930, 3), "node/program": (915, 14.8),
 }
-WIDE = {"core": 980}
+WIDE = {"core": 980, "text": 980}
 NOTES = {"core": "core: broadcast as state machines, without clock, randomness or I/O", "node/program": "node/program"}
 TOP = 17.4 * ROW + 36
 STYLE = """
@@ -80,7 +80,7 @@ def path(user, used):
 def draw(uses):
     _, _, top, _ = box("workbench/runs")
     _, _, _, bottom = box("workbench/options")
-    lines = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1000 {TOP + 24:g}">',
+    lines = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1000 {TOP + ROW + 24:g}">',
              "<title>The modules of bruit and of its workbench</title>", f"<style>{STYLE}</style>",
              '<marker id="head" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" orient="auto">'
              '<path class="head" d="M0 0L8 4L0 8z"/></marker>',

@@ -1,5 +1,5 @@
 // Misspelt names.
-#include "bruit/core/text/suggestion.h"
+#include "bruit/text/suggestion.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -17,14 +17,14 @@ using testing::HasSubstr;
 
 TEST(Suggestion, IsTheNameWithTheFewestChanges) {
   const std::vector<std::string> names{"--rate", "--node-count", "--nodes"};
-  EXPECT_EQ(core::nearest_name("--node-cuont", names), "--node-count");
-  EXPECT_EQ(core::nearest_name("--rat", names), "--rate");
-  EXPECT_EQ(core::nearest_name("--sedes", std::vector<std::string>{"--nodes", "--seeds"}), "--seeds")
+  EXPECT_EQ(nearest_name("--node-cuont", names), "--node-count");
+  EXPECT_EQ(nearest_name("--rat", names), "--rate");
+  EXPECT_EQ(nearest_name("--sedes", std::vector<std::string>{"--nodes", "--seeds"}), "--seeds")
       << "two letters have changed places";
-  EXPECT_EQ(core::nearest_name("--faults", std::vector<std::string>{"--parts"}), "");
-  EXPECT_EQ(core::nearest_name("--colour", names), "");
-  EXPECT_EQ(core::nearest_name("--node-c", names), "--node-count") << "it begins so";
-  EXPECT_EQ(core::nearest_name("--seed", names), "") << "dashes are no letters";
+  EXPECT_EQ(nearest_name("--faults", std::vector<std::string>{"--parts"}), "");
+  EXPECT_EQ(nearest_name("--colour", names), "");
+  EXPECT_EQ(nearest_name("--node-c", names), "--node-count") << "it begins so";
+  EXPECT_EQ(nearest_name("--seed", names), "") << "dashes are no letters";
 }
 
 TEST(Suggestion, IsMadeOnTheCommandLine) {

@@ -6,8 +6,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "bruit/basics/typed_text.h"
 #include "bruit/basics/utf8.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench {
 namespace {
@@ -52,12 +52,6 @@ std::string to_plain_text(std::string_view bytes) {
     bytes.remove_prefix(end + (bytes.substr(end).starts_with("\r\n") ? 2 : 1));
   }
   return std::move(text.append(bytes));
-}
-
-std::string_view take_line(std::string_view& text) {
-  const std::string_view line = text.substr(0, text.find('\n'));
-  text.remove_prefix(std::min(line.size() + 1, text.size()));
-  return line;
 }
 
 std::vector<std::string> split_csv_line(std::string_view line, char delimiter,

@@ -15,9 +15,6 @@ void check_utf8(std::string_view bytes);
 // mark.
 std::string to_plain_text(std::string_view bytes);
 
-// Removes the first line from `text` and returns it without its line feed.
-std::string_view take_line(std::string_view& text);
-
 // Splits one line of CSV (RFC 4180) into trimmed cells. An unquoted # starts a comment. Empty cells
 // at the end are dropped. Throws std::invalid_argument for an unclosed quote or for more than
 // `cells_max` cells.

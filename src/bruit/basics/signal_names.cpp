@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <array>
-#include <charconv>
 #include <csignal>
 #include <utility>
 
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench {
 namespace {
@@ -45,10 +45,8 @@ int parse_signal(std::string_view text) {
   constexpr std::string_view real_time = "rtmin+";
   const int base = text.starts_with(real_time) ? first_real_time_signal : 0;
   if (base > 0) text.remove_prefix(real_time.size());
-  int number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool is_number = error == std::errc() && end == text.data() + text.size();
-  return is_number && number >= 0 && number <= signal_max - base ? base + number : 0;
+  const int number = read_number<int>(text).value_or(-1);
+  return number >= 0 && number <= signal_max - base ? base + number : 0;
 }
 
 }  // namespace bruit::workbench

@@ -21,7 +21,6 @@
 #include <vector>
 
 #include "bruit/basics/say.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/complete_flags.h"
 #include "bruit/cli/flags/help_guide.h"
@@ -38,6 +37,7 @@
 #include "bruit/terminal/help_formatter.h"
 #include "bruit/terminal/hints.h"
 #include "bruit/terminal/screen.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::cli {
 namespace {
@@ -65,7 +65,7 @@ std::string hint_for_extra_argument(const CLI::App& command) {
                                      command.get_name() == "explore";
   if (extras.empty()) return {};
   if (command.get_name() == "serve" && !extras.front().starts_with('-')) {
-    const bool is_port = workbench::is_bare_number(extras.front());
+    const bool is_port = is_bare_number(extras.front());
     return fmt::format("Did you mean {}?",
                        shell_line({is_port ? "--port" : "--store", extras.front()}));
   }

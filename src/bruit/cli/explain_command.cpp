@@ -19,7 +19,6 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/phrases.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/checkers/history/history_io.h"
 #include "bruit/checkers/recorded_history.h"
 #include "bruit/cli/commands.h"
@@ -35,8 +34,9 @@
 #include "bruit/report/messages/stale_replies.h"
 #include "bruit/report/read_run.h"
 #include "bruit/report/story.h"
-#include "bruit/terminal/flags/read_number.h"
 #include "bruit/terminal/screen.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/judge/results.h"
 #include "bruit/workbench/record/verdict.h"
 #include "bruit/workbench/trace/trace_reader.h"
@@ -256,8 +256,8 @@ struct ExplainCommand {
       fmt::print(
           "\nAfter a change, this command searches for the bug again:\n  {}\n"
           "This command runs only this test:\n  {}\n",
-          workbench::fit_to_show(workbench::trim(examined.record.replay_finding)),
-          workbench::fit_to_show(workbench::trim(examined.record.replay)));
+          workbench::fit_to_show(trim(examined.record.replay_finding)),
+          workbench::fit_to_show(trim(examined.record.replay)));
     }
     return code;
   }

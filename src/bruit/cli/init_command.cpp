@@ -19,12 +19,12 @@
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/input_file.h"
 #include "bruit/basics/phrases.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/verdict_text.h"
 #include "bruit/platform/descriptor.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::cli {
 namespace {
@@ -141,7 +141,7 @@ int init_application(const std::string& given, bool uses_images) {
       is_directory ? find_init_sources(given) : std::vector<fs::path>{named};
   const std::string name = sources.empty() ? "" : sources.front().filename();
   application::ApplicationDraft draft{.directory = directory};
-  const bool is_procfile = workbench::ascii_lower(name).find("procfile") < name.size();
+  const bool is_procfile = ascii_lower(name).find("procfile") < name.size();
   if (uses_images && (name.empty() || is_procfile)) {
     throw std::invalid_argument(
         "--images needs a Compose file, which names the images. Name one, or remove the flag");

@@ -9,19 +9,13 @@
 
 #include "bruit/journal/journal_file.h"
 #include "bruit/journal/journal_place.h"
+#include "bruit/platform/durable_files.h"
 
 namespace bruit::journal {
 namespace {
 
 using std::filesystem::perm_options;
 using std::filesystem::perms;
-
-void sync_folder(const std::filesystem::path& folder) {
-  const int descriptor = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (descriptor == -1) return;
-  ::fsync(descriptor);
-  ::close(descriptor);
-}
 
 bool allows(const std::filesystem::path& path, perms wanted) {
   std::error_code error;
@@ -69,7 +63,7 @@ void make_folder(const std::filesystem::path& folder) {
   if (!created) return;
   const auto whole = std::filesystem::absolute(folder);
   for (auto parent = whole; parent != parent.root_path(); parent = parent.parent_path()) {
-    sync_folder(parent.parent_path());
+    platform::sync_parent_directory(parent);
   }
 }
 

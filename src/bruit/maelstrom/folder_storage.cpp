@@ -12,6 +12,8 @@
 #include <system_error>
 #include <thread>
 
+#include "bruit/platform/durable_files.h"
+
 namespace bruit::maelstrom {
 namespace {
 
@@ -22,16 +24,6 @@ constexpr std::chrono::milliseconds pause{5};
 [[noreturn]] void fail(const std::string& what, const std::filesystem::path& path, int error) {
   throw std::runtime_error("cannot " + what + " " + path.string() + ": " +
                            std::generic_category().message(error));
-}
-
-// With 0 if all went well.
-int write_and_sync(int file, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t written = ::write(file, text.data(), text.size());
-    if (written < 0 && errno != EINTR) return errno;
-    if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return ::fsync(file) == 0 ? 0 : errno;
 }
 
 }  // namespace
@@ -70,14 +62,7 @@ std::optional<std::string> FolderStorage::read(const std::string& name) {
 
 void FolderStorage::write(const std::string& name, std::string_view text) {
   const auto path = folder_ / name;
-  const auto unfinished = folder_ / (name + ".new");
-  const int file = ::open(unfinished.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
-  if (file == -1) fail("write", unfinished, errno);
-  const int error = write_and_sync(file, text);
-  ::close(file);
-  if (error != 0) fail("write", unfinished, error);
-  if (::rename(unfinished.c_str(), path.c_str()) != 0) fail("replace", path, errno);
-  if (::fsync(descriptor_) != 0) fail("sync the directory", folder_, errno);
+  if (!platform::replace_durably(path, text, 0666).is_open()) fail("replace", path, errno);
 }
 
 }  // namespace bruit::maelstrom

@@ -1,20 +1,15 @@
 #include "bruit/mesh/address.h"
 
 #include <algorithm>
-#include <charconv>
-#include <system_error>
+
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::mesh::detail {
 
-std::string_view trim_space(std::string_view text) {
-  constexpr std::string_view space = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(space), text.size()));
-  return text.substr(0, text.find_last_not_of(space) + 1);
-}
-
 std::optional<Address> parse_address(std::string_view text) {
   constexpr std::size_t host_size_max = 255;
-  text = trim_space(text);
+  text = trim(text);
   const std::size_t colon = text.rfind(':');
   if (colon == std::string_view::npos) return std::nullopt;
   std::string_view host = text.substr(0, colon);
@@ -27,11 +22,9 @@ std::optional<Address> parse_address(std::string_view text) {
   if (host.empty() || host.size() > host_size_max || std::ranges::any_of(host, is_invalid)) {
     return std::nullopt;
   }
-  Address address{std::string(host)};
-  const char* end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data() + colon + 1, end, address.port);
-  if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
-  return address;
+  const auto port = read_number<std::uint16_t>(text.substr(colon + 1));
+  if (!port) return std::nullopt;
+  return Address{std::string(host), *port};
 }
 
 std::string to_string(const Address& address) {

@@ -17,6 +17,4 @@ struct Address {
 std::optional<Address> parse_address(std::string_view text);
 std::string to_string(const Address& address);
 
-std::string_view trim_space(std::string_view text);
-
 }  // namespace bruit::mesh::detail

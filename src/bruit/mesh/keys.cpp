@@ -18,6 +18,7 @@
 
 #include "bruit/mesh/address.h"
 #include "bruit/mesh/mesh.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::mesh {
 namespace detail {
@@ -81,7 +82,7 @@ std::vector<Key> read_key_file(const std::filesystem::path& path) {
   for (int number = 1; !rest.empty(); ++number) {
     std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(line.size() + 1, rest.size()));
-    line = trim_space(line.substr(0, line.find('#')));
+    line = trim(line.substr(0, line.find('#')));
     if (line.empty()) continue;
     const auto key = parse_key(line);
     if (!key) {

@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "bruit/basics/sort_by.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench::report {
 namespace {

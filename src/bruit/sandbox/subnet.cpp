@@ -3,8 +3,9 @@
 #include <arpa/inet.h>
 
 #include <algorithm>
-#include <charconv>
 #include <stdexcept>
+
+#include "bruit/text/read_number.h"
 
 namespace bruit::sandbox {
 namespace {
@@ -26,16 +27,13 @@ std::string ip_text(std::uint32_t ip) {
 
 Subnet::Subnet(const std::string& text) {
   const std::size_t slash = text.find('/');
-  const char* const end = text.data() + text.size();
+  const auto length = read_number<decltype(prefix_length_)>(text.substr(slash + 1));
   in_addr address{};
-  const auto read_prefix_length = [&] {
-    const auto [rest, error] = std::from_chars(text.data() + slash + 1, end, prefix_length_);
-    return error == std::errc() && rest == end;
-  };
-  if (slash == std::string::npos || !read_prefix_length() ||
+  if (slash == std::string::npos || !length ||
       ::inet_pton(AF_INET, text.substr(0, slash).c_str(), &address) != 1) {
     throw std::invalid_argument("is not an IPv4 subnet; expected one such as 10.0.0.0/24");
   }
+  prefix_length_ = *length;
   if (prefix_length_ < prefix_length_min || prefix_length_ > prefix_length_max) {
     throw std::invalid_argument("has an unusable prefix length; expected 8 to 30");
   }

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "bruit/basics/phrases.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 
 namespace bruit::workbench {

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <iterator>
 
-#include "bruit/core/text/suggestion.h"
 #include "bruit/terminal/command_help.h"
+#include "bruit/text/suggestion.h"
 
 namespace bruit::terminal {
 namespace {
@@ -45,7 +45,7 @@ std::string spelled_name(const std::string& written, Names known, const HelpGuid
     if (group.starts_with('-') != written.starts_with('-')) continue;
     std::ranges::copy(CLI::detail::split(std::string(group), ' '), std::back_inserter(known));
   }
-  return std::ranges::count(known, written) > 0 ? written : core::nearest_name(written, known);
+  return std::ranges::count(known, written) > 0 ? written : nearest_name(written, known);
 }
 
 Names synonyms_among(const Names& own, const std::string& name, const HelpGuide& guide) {

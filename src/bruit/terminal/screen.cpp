@@ -8,6 +8,8 @@
 #include <array>
 #include <cstdlib>
 
+#include "bruit/text/typed_text.h"
+
 namespace bruit::terminal {
 namespace {
 
@@ -38,13 +40,6 @@ std::string_view first_line_within(std::string_view text, std::size_t width) {
   }
   while (end_of_word(text, end) <= width) end = end_of_word(text, end);
   return text.substr(0, end);
-}
-
-// Removes the first line of `text`, and returns it without its line break.
-std::string_view take_line(std::string_view& text) {
-  const std::string_view line = text.substr(0, text.find('\n'));
-  text.remove_prefix(std::min(line.size() + 1, text.size()));
-  return line;
 }
 
 }  // namespace

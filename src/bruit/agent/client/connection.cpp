@@ -12,6 +12,7 @@
 #include "bruit/agent/client/stop_request.h"
 #include "bruit/agent/protocol/limits.h"
 #include "bruit/agent/protocol/writer.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::agent {
 
@@ -71,7 +72,7 @@ Reply Connection::receive_nested(int depth) {
   }
   const bool is_bulk = line.starts_with('$');
   const auto size =
-      is_bulk || line.starts_with('*') ? to_integer<std::int32_t>(line.substr(1)) : std::nullopt;
+      is_bulk || line.starts_with('*') ? read_number<std::int32_t>(line.substr(1)) : std::nullopt;
   if (!size || depth > depth_max) {
     throw std::runtime_error("the reply is not RESP. Check that --socket names an agent");
   }

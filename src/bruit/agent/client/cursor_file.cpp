@@ -6,6 +6,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "bruit/text/typed_text.h"
+
 namespace bruit::agent {
 
 CursorFile::CursorFile(std::string path, std::string topic)
@@ -22,17 +24,17 @@ void CursorFile::load() {
     throw std::runtime_error(fmt::format("cannot read the cursor {}: {}", path_, last_error()));
   }
   const std::string_view text =
-      trimmed(without_byte_order_mark({bytes.data(), static_cast<std::size_t>(size)}));
+      trim(without_byte_order_mark({bytes.data(), static_cast<std::size_t>(size)}));
   if (text.empty()) return;
   const std::string_view first_line = text.substr(0, text.find_first_of("\r\n"));
-  initial_ = StreamId::parse(trimmed(first_line));
+  initial_ = StreamId::parse(trim(first_line));
   if (!initial_) {
     throw std::runtime_error(fmt::format(
         "{} is not a cursor: its first line is not an id such as 17-42 in ASCII. Name a new file",
         path_));
   }
-  const std::string_view topic = trimmed(text.substr(first_line.size()));
-  if (!topic.empty() && topic != trimmed(topic_)) {
+  const std::string_view topic = trim(text.substr(first_line.size()));
+  if (!topic.empty() && topic != trim(topic_)) {
     throw std::runtime_error(fmt::format(
         "the cursor {} belongs to the topic \"{}\". Give each topic its own file", path_, topic));
   }

@@ -70,11 +70,4 @@ void LockedFile::lock_as_command() const {
   ::fcntl(kept, F_SETLK, &wanted);
 }
 
-void sync_parent_directory(const std::string& path) {
-  const auto parent = std::filesystem::absolute(path).parent_path();
-  if (const Descriptor directory(::open(parent.c_str(), O_RDONLY)); directory.is_open()) {
-    ::fsync(directory.get());
-  }
-}
-
 }  // namespace bruit::agent

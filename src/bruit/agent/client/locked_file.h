@@ -26,7 +26,4 @@ class LockedFile {
   Descriptor file_;
 };
 
-// Makes the name of a new or renamed file durable.
-void sync_parent_directory(const std::string& path);
-
 }  // namespace bruit::agent

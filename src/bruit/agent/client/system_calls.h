@@ -8,20 +8,16 @@
 #include <cerrno>
 #include <stdexcept>
 #include <string>
-#include <string_view>
 #include <system_error>
-#include <utility>
 
 #include "bruit/platform/descriptor.h"
+#include "bruit/platform/durable_files.h"
 
 namespace bruit::agent {
 
 using platform::Descriptor;
-
-inline bool write_whole(int descriptor, std::string_view bytes) {
-  return bytes.empty() ||
-         std::cmp_equal(::write(descriptor, bytes.data(), bytes.size()), bytes.size());
-}
+using platform::sync_parent_directory;
+using platform::write_whole;
 
 // Returns a file without a name in memory, which also works in a container whose root is read-only.
 // The descriptor is closed if the system has no such files.

@@ -6,6 +6,7 @@
 
 #include "bruit/agent/client/commands.h"
 #include "bruit/agent/protocol/text.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::agent {
 
@@ -19,7 +20,7 @@ int await_copies(Connection& connection, const WaitOptions& wait) {
     const Reply reply = wait.is_durable ? connection.call({"WAITAOF", "0", members, timeout})
                                         : connection.call({"WAIT", members, timeout});
     const std::string& confirmed = reply.elements.empty() ? reply.text : reply.elements.back().text;
-    if (to_integer<std::size_t>(confirmed) >= wait.members) return 0;
+    if (read_number<std::size_t>(confirmed) >= wait.members) return 0;
     problem = reply.is_error ? reply.reason()
                              : fmt::format("only {} of {} have confirmed it in time{}", confirmed,
                                            members, wait.is_durable ? " on disk" : "");

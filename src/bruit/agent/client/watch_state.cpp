@@ -1,9 +1,7 @@
 #include "bruit/agent/client/watch_state.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 
-#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <stdexcept>
@@ -12,6 +10,8 @@
 #include "bruit/agent/client/key_text.h"
 #include "bruit/agent/protocol/text.h"
 #include "bruit/core/fnv.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::agent {
 namespace {
@@ -57,7 +57,7 @@ void WatchState::load() {
   if (!header.starts_with(state_format)) {
     throw std::runtime_error(fmt::format(
         "{} is not the state of a watcher: it does not start with \"{}\". Name a new file", path_,
-        trimmed(state_format)));
+        trim(state_format)));
   }
   if (header.contains('\r')) {
     throw std::runtime_error(
@@ -80,13 +80,13 @@ void WatchState::load() {
 }
 
 bool WatchState::load_line(std::string_view line) {
-  if (trimmed(line).empty()) return true;
+  if (trim(line).empty()) return true;
   if (line.size() < 2 || line[1] != ' ') return false;
   std::string_view rest = line.substr(2);
   std::optional<std::uint64_t> hash;
   if (line[0] == '=') {
     const std::size_t space = rest.find(' ');
-    hash = to_integer<std::uint64_t>(rest.substr(0, space));
+    hash = read_number<std::uint64_t>(rest.substr(0, space));
     if (!hash || space == std::string_view::npos) return false;
     rest.remove_prefix(space + 1);
   }
@@ -103,14 +103,8 @@ bool WatchState::load_line(std::string_view line) {
 void WatchState::rewrite() {
   std::string text = header_ + '\n';
   for (const auto& [key, hash] : applied_) text += line_of(key, hash);
-  const std::string next = path_ + ".new";
-  // Keys can be secrets, such as tokens.
-  file_ = Descriptor(::open(next.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (!file_.is_open() || !write_whole(file_.get(), text) || ::fsync(file_.get()) != 0 ||
-      std::rename(next.c_str(), path_.c_str()) != 0) {
-    fail("write");
-  }
-  sync_parent_directory(path_);
+  file_ = platform::replace_durably(path_, text, 0600);  // Keys can be secrets, such as tokens.
+  if (!file_.is_open()) fail("write");
   lines_ = applied_.size();
 }
 

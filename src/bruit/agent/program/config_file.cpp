@@ -8,7 +8,7 @@
 #include <system_error>
 
 #include "bruit/agent/protocol/limits.h"
-#include "bruit/core/text/dotted_keys.h"
+#include "bruit/text/dotted_keys.h"
 
 #define TOML_ENABLE_FORMATTERS 0
 #include <toml++/toml.h>
@@ -31,9 +31,9 @@ std::string read_config_text(const std::string& path) {
 
 toml::table parse_config(const std::string& path) {
   const std::string text = read_config_text(path);
-  if (const auto line = core::find_deep_toml_key(text)) {
+  if (const auto line = find_deep_toml_key(text)) {
     throw UsageError(fmt::format("{}:{}: a key has more than {} parts. Write keys without dots",
-                                 path, *line, core::toml_key_parts_max));
+                                 path, *line, toml_key_parts_max));
   }
   try {
     return toml::parse(text);

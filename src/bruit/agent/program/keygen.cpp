@@ -56,9 +56,7 @@ void create_key_file(const std::string& path) {
   if (file.get() < 0) {
     throw std::runtime_error(fmt::format("cannot create {}: {}", path, last_error()));
   }
-  errno = ENOSPC;  // a short write sets none
-  if (::write(file.get(), line.data(), line.size()) == std::ssize(line) &&
-      ::fsync(file.get()) == 0) {
+  if (write_whole(file.get(), line) && ::fsync(file.get()) == 0) {
     return warn_if_unreadable_for_service(path);
   }
   const std::string error = last_error();

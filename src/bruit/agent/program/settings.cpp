@@ -17,6 +17,8 @@
 #include "bruit/agent/protocol/limits.h"
 #include "bruit/agent/protocol/text.h"
 #include "bruit/core/duration.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::agent {
 namespace {
@@ -34,7 +36,7 @@ std::size_t size_value(Text text) {
 // Appends `port` to a host that has none. A number, or an IPv6 address without brackets, could be
 // or include a port, so it stays as it is and the mesh refuses it.
 std::string with_port(Text address, std::string_view port) {
-  const std::string_view host = trimmed(address);
+  const std::string_view host = trim(address);
   const bool has_colon = host.contains(':') && !host.ends_with(']');
   if (has_colon || host.find_first_not_of("0123456789") == std::string_view::npos) return address;
   return fmt::format("{}:{}", host, port);
@@ -43,7 +45,7 @@ std::string with_port(Text address, std::string_view port) {
 constexpr std::string_view default_port = "7400";
 
 void set_message_allowance(Config& config, Text text) {
-  const auto allowance = to_integer<std::uint32_t>(text);
+  const auto allowance = read_number<std::uint32_t>(text);
   if (!allowance) throw std::invalid_argument("expected a number of messages per second, or 0");
   config.mesh.message_allowance = *allowance;
 }
@@ -58,7 +60,7 @@ bool switch_value(Text text) {
 }
 
 void set_clients_max(Config& config, Text text) {
-  config.clients_max = to_integer<std::size_t>(text).value_or(0);
+  config.clients_max = read_number<std::size_t>(text).value_or(0);
   if (config.clients_max < 1 || config.clients_max > 1'000'000) {
     throw std::invalid_argument("expected a number from 1 to 1000000");
   }
@@ -207,7 +209,7 @@ Choice choose(const Setting& setting, const SettingValues& flags, const SettingV
   for (const std::string_view name : {setting.name, setting.alias}) {
     const std::string variable = variable_of(name);
     const char* const text = name.empty() ? nullptr : std::getenv(variable.c_str());
-    if (text != nullptr && *text != '\0') return {{std::string(trimmed(text))}, variable};
+    if (text != nullptr && *text != '\0') return {{std::string(trim(text))}, variable};
   }
   if (const auto key = file_values.find(setting.name); key != file_values.end()) {
     return {key->second, fmt::format("{} in {}", setting.name, file),

@@ -8,6 +8,8 @@
 #include <cstdint>
 
 #include "bruit/agent/protocol/text.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::agent {
 namespace {
@@ -39,7 +41,7 @@ LengthLine read_length_line(std::string_view input) {
     return {.status = input.size() < size_max ? ParseStatus::incomplete : ParseStatus::malformed};
   }
   if (end < 3 || input[end - 1] != '\r') return {};
-  const auto length = to_integer<std::int64_t>(input.substr(1, end - 2));
+  const auto length = read_number<std::int64_t>(input.substr(1, end - 2));
   if (!length) return {};
   return {.status = ParseStatus::complete, .length = *length, .size = end + 1};
 }
@@ -202,10 +204,10 @@ ParseStatus RequestParser::parse_inline(std::string_view input, const RequestLim
     return input.size() < size_max ? Status::incomplete : fail("too big inline request");
   }
   position_ = end + 1;
-  std::string_view line = trimmed(input.substr(0, end));
+  std::string_view line = trim(input.substr(0, end));
   if (is_http(line)) return Status::http;
   words_.clear();
-  for (; !line.empty(); line = trimmed(line)) {
+  for (; !line.empty(); line = trim(line)) {
     if (words_.size() == limits.arguments_max) return fail("too big inline request");
     if (!take_word(line, words_.emplace_back())) return fail("unbalanced quotes in request");
   }

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "bruit/agent/protocol/text.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::agent {
 
@@ -24,10 +25,10 @@ struct StreamId {
   // Reads "RUN-POSITION", or "RUN" with `missing_position`.
   static std::optional<StreamId> parse(std::string_view text, std::uint64_t missing_position = 0) {
     const std::size_t dash = text.find('-');
-    const auto first = to_integer<std::uint64_t>(text.substr(0, dash));
+    const auto first = read_number<std::uint64_t>(text.substr(0, dash));
     const auto second = dash == std::string_view::npos
                             ? std::optional(missing_position)
-                            : to_integer<std::uint64_t>(text.substr(dash + 1));
+                            : read_number<std::uint64_t>(text.substr(dash + 1));
     if (!first || !second) return std::nullopt;
     return StreamId{.run = *first, .position = *second};
   }

@@ -1,29 +1,13 @@
 // Small conversions of text that the server and the client share.
 #pragma once
 
-#include <charconv>
-#include <optional>
 #include <string>
 #include <string_view>
-#include <system_error>
 
 namespace bruit::agent {
 
-// Returns the decimal number that is all of `text`, or nothing.
-template <typename Integer>
-std::optional<Integer> to_integer(std::string_view text) {
-  Integer number{};
-  const char* const end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number);
-  if (error != std::errc{} || stop != end) return std::nullopt;
-  return number;
-}
-
 // Returns whether `text` is `lower_case` when the case of ASCII letters is ignored.
 bool is_word(std::string_view text, std::string_view lower_case);
-
-// Removes white space at both ends.
-std::string_view trimmed(std::string_view text);
 
 std::string_view without_byte_order_mark(std::string_view text);
 

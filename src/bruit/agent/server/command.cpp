@@ -5,6 +5,7 @@
 #include "bruit/agent/protocol/text.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::agent {
 namespace {
@@ -33,7 +34,7 @@ std::string unknown_subcommand_error(Arguments arguments) {
 
 std::optional<std::int64_t> parse_integer_argument(std::string_view text) {
   const bool has_leading_zero = text != "0" && (text.starts_with('0') || text.starts_with("-0"));
-  return has_leading_zero ? std::nullopt : to_integer<std::int64_t>(text);
+  return has_leading_zero ? std::nullopt : read_number<std::int64_t>(text);
 }
 
 std::int64_t integer_argument(std::string_view text) {

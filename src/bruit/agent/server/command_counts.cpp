@@ -10,6 +10,7 @@
 #include "bruit/agent/protocol/text.h"
 #include "bruit/agent/server/log.h"
 #include "bruit/agent/server/refused_commands.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::agent {
 namespace {
@@ -49,7 +50,7 @@ std::string cause_of(std::string_view error, bool names_subcommand) {
   if (first_word != "ERR") return label_of_command(first_word);
   const std::string_view codes = error.substr(0, error.size() - without_error_codes(error).size());
   const std::string code =
-      label_of_command(trimmed(codes.substr(std::min(codes.size(), first_word.size()))));
+      label_of_command(trim(codes.substr(std::min(codes.size(), first_word.size()))));
   return code.empty() ? "invalid" : code;
 }
 

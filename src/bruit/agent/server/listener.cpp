@@ -16,6 +16,7 @@
 
 #include "bruit/agent/protocol/text.h"
 #include "bruit/agent/server/log.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::agent {
 namespace {
@@ -72,7 +73,7 @@ Tcp::endpoint resolve_listen_address(asio::io_context& context, std::string_view
                                      const std::string& address) {
   const std::size_t colon = address.rfind(':');
   const std::string port = address.substr(colon + 1);
-  if (colon == std::string::npos || colon == 0 || !to_integer<std::uint16_t>(port)) {
+  if (colon == std::string::npos || colon == 0 || !read_number<std::uint16_t>(port)) {
     throw std::runtime_error(fmt::format(
         "{} \"{}\" is not an address. Use HOST:PORT, such as 127.0.0.1:7410", flag, address));
   }

@@ -10,8 +10,8 @@
 #include "bruit/application/file/application_values.h"
 #include "bruit/application/images/image_mounts.h"
 #include "bruit/basics/excerpt.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/sandbox/sandbox.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -47,8 +47,8 @@ std::string resolve_directory(const std::string& given, const std::filesystem::p
 
 workbench::VolumeMount parse_volume(std::string_view text) {
   const std::size_t colon = text.find(':');
-  const std::string name(workbench::trim(text.substr(0, colon)));
-  const std::string path(workbench::trim(text.substr(colon + 1)));
+  const std::string name(trim(text.substr(0, colon)));
+  const std::string path(trim(text.substr(colon + 1)));
   if (colon == std::string_view::npos || path.empty() || !is_alias_of_host(name)) {
     throw std::invalid_argument(
         "is not a name with a path. Write each as in \"data:/var/lib/app\". For a real directory, "

@@ -18,9 +18,9 @@
 #include "bruit/application/images/images.h"
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/input_file.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/core/duration.h"
 #include "bruit/sandbox/subnet.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/nodes/applications/hidden_status.h"
 
@@ -152,9 +152,9 @@ class ApplicationParser {
     for (const workbench::FaultKind kind : workbench::hunted_kinds())
       known.push_back(hunted_name(kind));
     for (const std::string& entry : values_.list_of(key, node, "[\"kill\", \"race\"]")) {
-      std::istringstream words(workbench::ascii_lower(entry));
+      std::istringstream words(ascii_lower(entry));
       for (std::string word; std::getline(words, word, ',');) {
-        word = std::string(workbench::trim(word));
+        word = std::string(trim(word));
         if (const auto kind = workbench::find_fault_kind(word)) word = hunted_name(*kind);
         if (std::ranges::count(known, word) == 0) {
           refuse_entry(key, fmt::format("has \"{}\", which is not a kind of fault. Choose among {}",
@@ -183,8 +183,7 @@ class ApplicationParser {
   }
 
   void read_choice(const ChoiceKey& choice, const toml::key& key, const toml::node& node) {
-    const std::string given =
-        workbench::ascii_lower(workbench::trim(node.value_or(std::string_view())));
+    const std::string given = ascii_lower(trim(node.value_or(std::string_view())));
     const auto word = std::ranges::find(choice.words, given);
     if (word == choice.words.end()) {
       refuse_entry(key, fmt::format("must be \"{}\"{}", fmt::join(choice.words, "\" or \""),
@@ -207,7 +206,7 @@ class ApplicationParser {
 
   // Call this when the hosts are known.
   void read_subnet(const toml::key& key, const toml::node& node) {
-    const std::string text(workbench::trim(node.value_or(std::string_view())));
+    const std::string text(trim(node.value_or(std::string_view())));
     std::uint32_t room = 0;
     try {
       room = sandbox::Subnet(text).host_count_max();

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdint>
 
 #include "bruit/basics/excerpt.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/network/packet.h"
 
 namespace bruit::application {
@@ -21,10 +21,7 @@ bool is_of_host_name(char c) { return is_of_variable(c) || c == '-'; }
 
 // Zero if it is not a port.
 std::uint16_t port_number_of(std::string_view text) {
-  text = workbench::trim(text);
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  return error == std::errc() && end == text.data() + text.size() ? port : 0;
+  return read_number<std::uint16_t>(trim(text)).value_or(0);
 }
 
 }  // namespace
@@ -99,7 +96,7 @@ std::optional<std::string> why_variable_is_refused(const std::string& name,
 }
 
 std::optional<workbench::PortMapping> parse_port_mapping(std::string_view text) {
-  const std::string lower = workbench::ascii_lower(workbench::trim(text));
+  const std::string lower = ascii_lower(trim(text));
   text = lower;
   if (text.ends_with("/tcp") || text.ends_with("/udp")) text = text.substr(0, text.rfind('/'));
   const std::size_t colon = text.rfind(':');

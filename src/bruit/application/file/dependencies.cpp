@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "bruit/basics/excerpt.h"
-#include "bruit/core/text/suggestion.h"
+#include "bruit/text/suggestion.h"
 
 namespace bruit::application {
 namespace {
@@ -17,7 +17,7 @@ std::optional<WrongDependency> find_unknown_dependency(const Dependencies& servi
   for (const auto& [service, awaited] : services) {
     for (const std::string& name : awaited) {
       if (services.contains(name)) continue;
-      const std::string meant = core::nearest_name(name, names);
+      const std::string meant = nearest_name(name, names);
       return WrongDependency{
           service,
           fmt::format("has \"{}\", which is not a service. {}", workbench::excerpt(name),

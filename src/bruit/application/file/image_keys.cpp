@@ -11,7 +11,7 @@
 #include "bruit/application/init/shell_text.h"
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/signal_names.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -20,11 +20,11 @@ std::string trimmed_text_of(const TextValues& values, const toml::key& key, cons
                             std::string_view example) {
   const std::string text = node.is_integer() ? std::to_string(node.value_or<std::int64_t>(0))
                                              : node.value_or(std::string());
-  if (workbench::trim(text).empty()) {
+  if (trim(text).empty()) {
     refuse_entry(key,
                  fmt::format("must be a text in quotes, as in {} = \"{}\"", key.str(), example));
   }
-  return values.text_of(key, std::string(workbench::trim(text)));
+  return values.text_of(key, std::string(trim(text)));
 }
 
 // Returns 0 if it has none outside quotes.

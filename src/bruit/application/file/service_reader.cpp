@@ -11,7 +11,7 @@
 #include "bruit/application/file/dependencies.h"
 #include "bruit/application/file/image_keys.h"
 #include "bruit/basics/excerpt.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 
 namespace bruit::application {
@@ -30,8 +30,7 @@ bool is_like_setting(const toml::key& key, const toml::node& node) {
 // For `depends-on` as a table. Each name must be that of a service, which limits their number.
 void read_conditions(const toml::table& conditions, workbench::ServiceHost& host) {
   for (const auto& [service, node] : conditions) {
-    const std::string condition =
-        workbench::ascii_lower(workbench::trim(node.value_or(std::string_view())));
+    const std::string condition = ascii_lower(trim(node.value_or(std::string_view())));
     if (condition != "ready" && condition != "started") {
       refuse_entry(service,
                    "in `depends-on` must be \"ready\" or \"started\". Write it as in depends-on = "
@@ -228,7 +227,7 @@ void ServiceReader::add_alias(const toml::key& key, const std::string& name,
                          "dots, - and _, and no port",
                          excerpt(name)));
   }
-  const std::string lower = workbench::ascii_lower(name);
+  const std::string lower = ascii_lower(name);
   if (lower == "localhost")
     refuse_entry(key, "has localhost. To lead a port of localhost to the service, use `ports`");
   aliases_.push_back({lower, host.service, key.source().begin.line});
@@ -242,8 +241,8 @@ void ServiceReader::add_host(const toml::key& key, const workbench::ServiceHost&
                          "letters, digits, - and _",
                          host_name_size_max));
   }
-  const std::string name = workbench::ascii_lower(host.name);
-  if (workbench::ascii_lower(host.service) == workbench::step_host_name) {
+  const std::string name = ascii_lower(host.name);
+  if (ascii_lower(host.service) == workbench::step_host_name) {
     refuse_entry(
         key,
         "is the name of the host on which `setup`, `load` and `check` run. Rename the service");
@@ -296,8 +295,7 @@ void ServiceReader::check_volumes() const {
     if (!application_.rules.has_private_files) {
       refuse_entry(key, "needs private files. Remove the line files = \"shared\"");
     }
-    if (const auto [other, is_new] = spellings.emplace(workbench::ascii_lower(name), name);
-        !is_new) {
+    if (const auto [other, is_new] = spellings.emplace(ascii_lower(name), name); !is_new) {
       refuse_entry(key,
                    fmt::format("has {}, and the file also has {}. Use one spelling for one volume",
                                name, other->second));

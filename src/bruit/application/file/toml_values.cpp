@@ -14,11 +14,11 @@
 #include "bruit/application/init/shell_text.h"
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/plain_text.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/basics/utf8.h"
 #include "bruit/core/duration.h"
-#include "bruit/core/text/dotted_keys.h"
-#include "bruit/core/text/suggestion.h"
+#include "bruit/text/dotted_keys.h"
+#include "bruit/text/suggestion.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -26,8 +26,8 @@ namespace {
 using workbench::excerpt;
 
 std::string_view line_at(std::string_view rest, std::size_t number) {
-  for (; number > 1 && !rest.empty(); --number) workbench::take_line(rest);
-  return workbench::trim(workbench::take_line(rest));
+  for (; number > 1 && !rest.empty(); --number) take_line(rest);
+  return trim(take_line(rest));
 }
 
 std::string text_of_date(const toml::date& date) {
@@ -46,7 +46,7 @@ void refuse_entry(const toml::key& key, std::string_view what) {
 
 void refuse_key(const toml::key& key, const std::vector<std::string>& known,
                 std::string_view whose) {
-  std::string meant = core::nearest_name(workbench::ascii_lower(key.str()), known);
+  std::string meant = nearest_name(ascii_lower(key.str()), known);
   for (const auto& [written, ours] :
        {std::pair("env", "environment"), {"working_dir", "directory"}, {"workdir", "directory"}}) {
     if (key == written && std::ranges::count(known, ours) > 0) meant = ours;
@@ -59,11 +59,11 @@ void refuse_key(const toml::key& key, const std::vector<std::string>& known,
 
 toml::table parse_toml(std::string_view text) {
   workbench::check_utf8(text);
-  if (const auto line = core::find_deep_toml_key(text)) {
+  if (const auto line = find_deep_toml_key(text)) {
     refuse_entry(*line,
                  fmt::format("a key has more than {} parts. Write keys without dots, and put each "
                              "value in quotes",
-                             core::toml_key_parts_max));
+                             toml_key_parts_max));
   }
   try {
     return toml::parse(text);
@@ -145,7 +145,7 @@ std::string TextValues::command_of(const toml::key& key, const toml::node& node)
     refuse_entry(
         key, "must be one shell command in quotes, as in \"python3 app.py\". Join several with &&");
   }
-  if (workbench::trim(node.as_string()->get()).empty()) {
+  if (trim(node.as_string()->get()).empty()) {
     refuse_entry(key, "is empty. Give it a shell command, or remove the line");
   }
   return text_of(key, node.as_string()->get());
@@ -157,11 +157,11 @@ std::vector<std::string> TextValues::list_of(const toml::key& key, const toml::n
   const auto add = [&](const toml::node& item) {
     const std::string text = item.is_integer() ? std::to_string(item.value_or<std::int64_t>(0))
                                                : item.value_or(std::string());
-    if (workbench::trim(text).empty()) {
+    if (trim(text).empty()) {
       refuse_entry(key, fmt::format("must be a list without empty entries, as in {} = {}",
                                     key.str(), example));
     }
-    items.push_back(text_of(key, std::string(workbench::trim(text))));
+    items.push_back(text_of(key, std::string(trim(text))));
   };
   const toml::array* const list = node.as_array();
   if (list == nullptr) add(node);

@@ -20,9 +20,9 @@
 #include "bruit/application/images/image_limits.h"
 #include "bruit/application/init/draft.h"
 #include "bruit/basics/excerpt.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/platform/descriptor.h"
 #include "bruit/platform/processes.h"
+#include "bruit/text/typed_text.h"
 
 extern char** environ;  // NOLINT(readability-redundant-declaration): macOS does not declare it.
 
@@ -37,8 +37,8 @@ constexpr std::chrono::seconds saving_silence_max{1800};
 
 std::vector<std::string> installed_engines() {
   const char* const chosen = std::getenv("CONTAINER_ENGINE");
-  if (chosen != nullptr && !workbench::trim(chosen).empty()) {
-    return {std::string(workbench::trim(chosen))};
+  if (chosen != nullptr && !trim(chosen).empty()) {
+    return {std::string(trim(chosen))};
   }
   std::vector<std::string> engines{"docker", "podman"};
   std::erase_if(engines, [](const std::string& each) { return !is_installed(each); });
@@ -93,7 +93,7 @@ class EngineProcess {
       errors.erase(0, errors.size() - std::min(errors.size(), kept_bytes_max));
     }
     if (await_status() == 0) return std::nullopt;
-    std::string_view last = workbench::trim(errors);
+    std::string_view last = trim(errors);
     last.remove_prefix(last.rfind('\n') + 1);
     if (last.ends_with('.')) last.remove_suffix(1);
     return last.empty() ? "failed" : "failed: " + workbench::excerpt(last);
@@ -150,7 +150,7 @@ EngineImage find_engine_image(const std::string& name) {
     };
     auto failure = EngineProcess({engine, "image", "inspect", "--format", "{{.Id}}", name})
                        .finish(keep, question_silence_max);
-    std::string id(workbench::trim(output));
+    std::string id(trim(output));
     id.erase(0, id.find(':') + 1);
     const bool is_id = id.size() == digits && id.find_first_not_of("0123456789abcdef") > digits;
     if (!failure && is_id) return {engine, id};

@@ -12,8 +12,8 @@
 #include "bruit/application/file/application_values.h"
 #include "bruit/application/images/root_paths.h"
 #include "bruit/basics/excerpt.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/sandbox/sandbox.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -35,10 +35,10 @@ const char* provided_directory_at(const std::string& path) {
 // The other options concern SELinux or Docker Desktop, and mean nothing here.
 bool is_read_only_by(const std::string& options) {
   constexpr std::array harmless{"rw", "z", "cached", "delegated", "consistent"};
-  std::istringstream list(workbench::ascii_lower(options));
+  std::istringstream list(ascii_lower(options));
   bool is_read_only = false;
   for (std::string word; std::getline(list, word, ',');) {
-    const std::string_view option = workbench::trim(word);
+    const std::string_view option = trim(word);
     is_read_only = is_read_only || option == "ro";
     if (option == "ro" || std::ranges::count(harmless, option) > 0) continue;
     throw std::invalid_argument("has an unknown option. Write `ro` after the path, or nothing");
@@ -51,8 +51,7 @@ bool is_read_only_by(const std::string& options) {
 workbench::VolumeMount parse_image_volume(std::string_view text) {
   std::vector<std::string> parts;
   std::istringstream fields{std::string(text) + ":"};
-  for (std::string each; std::getline(fields, each, ':');)
-    parts.emplace_back(workbench::trim(each));
+  for (std::string each; std::getline(fields, each, ':');) parts.emplace_back(trim(each));
   if (text.find_first_of("$*\\") < text.size()) {
     throw std::invalid_argument(
         "has a variable, a pattern or a backslash. Write the paths in full, with slashes");

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 #include <fstream>
 #include <optional>
@@ -13,6 +12,7 @@
 #include "bruit/application/images/image_limits.h"
 #include "bruit/application/images/root_paths.h"
 #include "bruit/basics/excerpt.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::application {
 namespace {
@@ -30,13 +30,6 @@ AccountRow split_at(const std::string& text, char separator) {
   return fields;
 }
 
-std::optional<std::uint32_t> account_number(std::string_view text) {
-  std::uint32_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool is_whole = error == std::errc() && end == text.data() + text.size();
-  return is_whole ? std::optional(number) : std::nullopt;
-}
-
 // Each row has all columns, and a number as its id.
 std::vector<AccountRow> read_accounts(const std::string& root, std::string_view path) {
   const std::string real = root + resolve_root_path(path, root);
@@ -51,7 +44,7 @@ std::vector<AccountRow> read_accounts(const std::string& root, std::string_view 
     if (line.ends_with('\r')) line.pop_back();
     AccountRow row = split_at(line, ':');
     row.resize(home_column + 1);
-    if (account_number(row[id_column])) rows.push_back(std::move(row));
+    if (read_number<std::uint32_t>(row[id_column])) rows.push_back(std::move(row));
   }
   return rows;
 }
@@ -59,9 +52,10 @@ std::vector<AccountRow> read_accounts(const std::string& root, std::string_view 
 // A number needs no entry.
 AccountRow find_account(const std::vector<AccountRow>& rows, const std::string& wanted,
                         std::string_view kind) {
-  const std::optional<std::uint32_t> number = account_number(wanted);
+  const std::optional<std::uint32_t> number = read_number<std::uint32_t>(wanted);
   const auto row = std::ranges::find_if(rows, [&](const AccountRow& each) {
-    return number ? account_number(each[id_column]) == number : each[name_column] == wanted;
+    return number ? read_number<std::uint32_t>(each[id_column]) == number
+                  : each[name_column] == wanted;
   });
   if (row != rows.end()) return *row;
   if (number) return {"", "", wanted, "", "", ""};
@@ -78,15 +72,16 @@ ImageUser find_image_user(const std::string& root, const std::string& given) {
   const AccountRow user =
       find_account(read_accounts(root, "/etc/passwd"), wanted[0].empty() ? "0" : wanted[0], "user");
   const std::vector<AccountRow> groups = read_accounts(root, "/etc/group");
-  ImageUser result{.id = account_number(user[id_column]).value(),
-                   .groups = {account_number(user[group_column]).value_or(0)},
+  ImageUser result{.id = read_number<std::uint32_t>(user[id_column]).value(),
+                   .groups = {read_number<std::uint32_t>(user[group_column]).value_or(0)},
                    .home = user[home_column].empty() ? "/" : user[home_column]};
   if (!wanted[1].empty()) {
-    result.groups = {account_number(find_account(groups, wanted[1], "group")[id_column]).value()};
+    result.groups = {
+        read_number<std::uint32_t>(find_account(groups, wanted[1], "group")[id_column]).value()};
     return result;
   }
   for (const AccountRow& group : groups) {
-    const std::uint32_t id = account_number(group[id_column]).value();
+    const std::uint32_t id = read_number<std::uint32_t>(group[id_column]).value();
     const bool is_member =
         !user[name_column].empty() &&
         std::ranges::count(split_at(group[members_column], ','), user[name_column]) > 0;

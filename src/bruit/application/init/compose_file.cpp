@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdlib>
 #include <list>
 #include <set>
@@ -26,7 +25,8 @@
 #include "bruit/application/init/yaml_tree.h"
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/phrases.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -355,15 +355,12 @@ class ComposeReader : ComposeValues {
     const Yaml& given =
         service["scale"].is_null() ? service["deploy"]["replicas"] : service["scale"];
     if (given.is_null()) return 1;
-    const std::string text = text_of(given);
-    std::uint32_t count = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-    if (error != std::errc() || end != text.data() + text.size() ||
-        count > workbench::service_hosts_max) {
+    const auto count = read_number<std::uint32_t>(text_of(given));
+    if (!count || *count > workbench::service_hosts_max) {
       fail_at_line(given.line, fmt::format("expected a number of replicas from 0 to {}",
                                            workbench::service_hosts_max));
     }
-    return count;
+    return *count;
   }
 
   // Compose merely reports the health of a service for which none waits, whereas a test begins only

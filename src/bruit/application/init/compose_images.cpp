@@ -11,7 +11,7 @@
 #include "bruit/application/init/shell_text.h"
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/signal_names.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -34,7 +34,7 @@ std::string ComposeImages::project_name() {
                .parent_path()
                .filename();
   }
-  name = workbench::ascii_lower(name);
+  name = ascii_lower(name);
   std::erase_if(name, [](char c) {
     return (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '_' && c != '-';
   });
@@ -49,9 +49,9 @@ std::string ComposeImages::project_name() {
 bool ComposeImages::read(const std::string& name, const Yaml& service, ServiceDraft& result) {
   workbench::HostImage& image = result.image.emplace();
   const bool is_built = !service["build"].is_null();
-  image.name = workbench::trim(values_.text_of(service["image"]));
+  image.name = trim(values_.text_of(service["image"]));
   if (image.name.empty() && is_built) {
-    image.name = fmt::format("{}-{}", project_name(), workbench::ascii_lower(name));
+    image.name = fmt::format("{}-{}", project_name(), ascii_lower(name));
   }
   if (!is_name_of_image(image.name) || is_file_of_image(image.name)) {
     values_.leave_out(name, "the whole service, which has neither a valid `image` nor `build`");

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 
@@ -11,7 +11,7 @@ bool ComposeOrder::has_active_profile(const Yaml& service) {
   const std::vector<const Yaml*> profiles = ComposeValues::items_of(service["profiles"]);
   std::istringstream active(values_.variables().find("COMPOSE_PROFILES").value_or(""));
   for (std::string word; std::getline(active, word, ',');) {
-    const std::string_view name = workbench::trim(word);
+    const std::string_view name = trim(word);
     const auto is_named = [&](const Yaml* each) {
       return name == "*" || values_.text_of(*each) == name;
     };

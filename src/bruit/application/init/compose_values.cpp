@@ -10,7 +10,7 @@
 #include "bruit/application/file/application_values.h"
 #include "bruit/application/init/shell_text.h"
 #include "bruit/basics/excerpt.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -48,7 +48,7 @@ std::string ComposeValues::text_of(const Yaml& value, Interpolation::Marks marks
 bool ComposeValues::truth_of(const Yaml& value) {
   constexpr std::array yes{"true", "yes", "on", "y"};
   constexpr std::array no{"false", "no", "off", "n", ""};
-  const std::string word = workbench::ascii_lower(workbench::trim(text_of(value)));
+  const std::string word = ascii_lower(trim(text_of(value)));
   if (std::ranges::count(yes, word) > 0) return true;
   if (std::ranges::count(no, word) == 0) fail_at_line(value.line, "expected true or false");
   return false;

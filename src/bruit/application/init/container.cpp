@@ -12,7 +12,7 @@
 #include "bruit/application/init/shell_text.h"
 #include "bruit/application/init/yaml_tree.h"
 #include "bruit/basics/plain_text.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -44,7 +44,7 @@ std::vector<std::string> words_of_instruction(const std::string& text) {
 std::string take_instruction(std::string_view& text) {
   std::string instruction;
   while (!text.empty()) {
-    const std::string_view line = workbench::trim(workbench::take_line(text));
+    const std::string_view line = trim(take_line(text));
     if (line.empty() || line.starts_with('#')) continue;
     instruction += line;
     if (!line.ends_with('\\')) break;
@@ -125,7 +125,7 @@ void read_copy(std::vector<std::string> words, const ImageBuild& build, Containe
                             plain_path(target) == container.working_directory;
   words.pop_back();
   for (const std::string& word : words) {
-    const auto source = build.source_of(word, workbench::ascii_lower(stage));
+    const auto source = build.source_of(word, ascii_lower(stage));
     if (!source || (word + target.string()).find_first_of("$:<") != std::string::npos) continue;
     container.add_source(
         is_directory && build.is_file(*source) ? target / source->filename() : target, *source);
@@ -144,10 +144,10 @@ std::vector<std::string> words_of_copy(const std::string& arguments) {
 // It is empty for HEALTHCHECK NONE.
 std::vector<std::string> words_of_health_check(const std::string& arguments) {
   constexpr std::string_view keyword = "cmd ";
-  const std::size_t at = workbench::ascii_lower(arguments).find(keyword);
+  const std::size_t at = ascii_lower(arguments).find(keyword);
   if (at == std::string::npos) return {};
   return words_of_instruction(
-      std::string(workbench::trim(std::string_view(arguments).substr(at + keyword.size()))));
+      std::string(trim(std::string_view(arguments).substr(at + keyword.size()))));
 }
 
 void follow_instruction(const std::string& name, const std::string& arguments, ImageBuild& build,
@@ -200,12 +200,12 @@ void Container::read_dockerfile(const std::string& text, const fs::path& project
   for (std::string_view rest = text; !rest.empty();) {
     const std::string instruction = take_instruction(rest);
     const std::size_t blank = std::min(instruction.find_first_of(" \t"), instruction.size());
-    const std::string name = workbench::ascii_lower(instruction.substr(0, blank));
-    const std::string arguments(workbench::trim(std::string_view(instruction).substr(blank)));
+    const std::string name = ascii_lower(instruction.substr(0, blank));
+    const std::string arguments(trim(std::string_view(instruction).substr(blank)));
     if (name == "from") {
-      if (!target.empty() && stage == workbench::ascii_lower(target)) break;
+      if (!target.empty() && stage == ascii_lower(target)) break;
       if (!stage.empty() && stages.size() < stages_max) stages[stage] = *this;
-      std::vector<std::string> words = split_words(workbench::ascii_lower(arguments));
+      std::vector<std::string> words = split_words(ascii_lower(arguments));
       std::erase_if(words, [](const std::string& word) { return word.starts_with("--"); });
       *this =
           !words.empty() && stages.contains(words.front()) ? stages.at(words.front()) : Container();

@@ -7,14 +7,14 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
-#include <sstream>
 #include <string_view>
 
 #include "bruit/application/file/application_values.h"
 #include "bruit/application/init/shell_text.h"
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/phrases.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/platform/search_path.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -219,12 +219,7 @@ std::string text_of_ports(const std::vector<std::uint16_t>& ports) {
 }
 
 bool is_installed(const std::string& program) {
-  const char* const path = std::getenv("PATH");
-  std::istringstream directories(path != nullptr ? path : "");
-  for (std::string directory; std::getline(directories, directory, ':');) {
-    if (::access((std::filesystem::path(directory) / program).c_str(), X_OK) == 0) return true;
-  }
-  return false;
+  return platform::find_on_path(program).has_value();
 }
 
 std::string with_variables(const Variables& variables, const std::vector<std::string>& words) {
@@ -238,11 +233,11 @@ std::string with_variables(const Variables& variables, const std::vector<std::st
 std::string ApplicationDraft::name_for(const std::string& wanted) {
   constexpr std::size_t room_for_suffix = 8;
   const auto is_free = [&](const std::string& name) {
-    const std::string lower = workbench::ascii_lower(name);
+    const std::string lower = ascii_lower(name);
     return is_name_of_service(name) && !is_reserved_host(lower) &&
            lower != workbench::step_host_name &&
            std::ranges::none_of(services, [&](const ServiceDraft& other) {
-             return workbench::ascii_lower(other.name) == lower;
+             return ascii_lower(other.name) == lower;
            });
   };
   if (is_free(wanted)) return wanted;

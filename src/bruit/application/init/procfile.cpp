@@ -16,7 +16,7 @@
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/phrases.h"
 #include "bruit/basics/plain_text.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -121,7 +121,7 @@ ApplicationDraft read_procfile(const std::filesystem::path& file) {
   std::set<std::string> names;
   std::size_t number = 0;
   for (std::string_view rest = text; !rest.empty();) {
-    const std::string_view line = workbench::trim(workbench::take_line(rest));
+    const std::string_view line = trim(take_line(rest));
     const auto fail = [&](std::string_view what) {
       throw std::invalid_argument(
           fmt::format("{}: line {}: {}", file.lexically_normal().string(), number, what));
@@ -129,8 +129,8 @@ ApplicationDraft read_procfile(const std::filesystem::path& file) {
     ++number;
     if (line.empty() || line.starts_with('#')) continue;
     const std::size_t colon = std::min(line.find(':'), line.size() - 1);
-    const std::string name(workbench::trim(line.substr(0, colon)));
-    const std::string command(workbench::trim(line.substr(colon + 1)));
+    const std::string name(trim(line.substr(0, colon)));
+    const std::string command(trim(line.substr(colon + 1)));
     if (name.empty() || name.find_first_of(" \t") < name.size() || command.empty()) {
       fail("expected a name and a command, as in \"web: python3 app.py\"");
     }

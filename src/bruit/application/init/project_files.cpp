@@ -10,8 +10,8 @@
 #include "bruit/application/init/yaml_tree.h"
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/plain_text.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/basics/utf8.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -172,13 +172,13 @@ std::string Interpolation::expand_braces(std::string_view inner, std::size_t dep
 std::string Interpolation::take_value(std::string_view& text) {
   const std::size_t first = text.find_first_not_of(" \t");
   if (first == std::string_view::npos || (text[first] != '"' && text[first] != '\'')) {
-    const std::string_view line = workbench::take_line(text);
-    return expand(workbench::trim(line.substr(0, std::min(line.find(" #"), line.find("\t#")))));
+    const std::string_view line = take_line(text);
+    return expand(trim(line.substr(0, std::min(line.find(" #"), line.find("\t#")))));
   }
   text.remove_prefix(first);
   const bool is_literal = text.starts_with('\'');
   const std::string value = take_quoted(text);
-  workbench::take_line(text);
+  take_line(text);
   return is_literal ? value : expand(value);
 }
 
@@ -188,11 +188,11 @@ void Interpolation::read_env_file(const std::filesystem::path& path, Variables& 
   for (std::string_view rest = text; !rest.empty();) {
     const std::size_t offset = text.size() - rest.size();
     const std::size_t end = rest.find_first_of("=:#\n");
-    std::string_view name = workbench::trim(rest.substr(0, end));
-    if (name.starts_with("export ")) name = workbench::trim(name.substr(name.find(' ')));
+    std::string_view name = trim(rest.substr(0, end));
+    if (name.starts_with("export ")) name = trim(name.substr(name.find(' ')));
     try {
       if (end == std::string_view::npos || rest[end] == '#' || rest[end] == '\n') {
-        workbench::take_line(rest);  // A name without a value is inherited anyway.
+        take_line(rest);  // A name without a value is inherited anyway.
         continue;
       }
       rest.remove_prefix(end + 1);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "bruit/application/init/references.h"
+#include "bruit/text/shell_word.h"
 
 namespace bruit::application {
 namespace {
@@ -53,17 +54,6 @@ std::vector<std::vector<std::string>> split_commands(std::string_view text) {
   return commands;
 }
 
-std::string quoted_for_shell(const std::string& text) {
-  const auto is_plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           is_among(c, "_-+=.,:/@%");
-  };
-  if (std::ranges::all_of(text, is_plain)) return text;
-  std::string quoted = "'";
-  for (const char letter : text) quoted += letter == '\'' ? "'\\''" : std::string(1, letter);
-  return quoted + '\'';
-}
-
 }  // namespace
 
 std::vector<std::string> split_words(std::string_view text) {
@@ -86,7 +76,7 @@ std::string join_words(const std::vector<std::string>& words) {
     if (word.empty()) line += "''";
     for (const auto& [kind, text] : parts_of(word)) {
       const std::string quote = kind == TextPart::Kind::mark ? "\"" : "";
-      line += kind == TextPart::Kind::literal ? quoted_for_shell(text)
+      line += kind == TextPart::Kind::literal ? word_for_shell(text)
                                               : fmt::format("{0}${{{1}}}{0}", quote, text);
     }
   }

@@ -13,6 +13,7 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/plain_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::application {
 namespace {
@@ -136,7 +137,7 @@ class TreeBuilder final : public YAML::EventHandler {
 // yaml-cpp may take such a line for a part of the value above it.
 void refuse_tabs_before_keys(std::string_view text, std::string_view file) {
   for (std::size_t number = 1; !text.empty(); ++number) {
-    const std::string_view line = workbench::take_line(text);
+    const std::string_view line = take_line(text);
     const std::size_t first = line.find_first_not_of(" \t");
     if (line.starts_with('\t') && first < line.size() && line[first] != '#') {
       fail_at_line({file, number},

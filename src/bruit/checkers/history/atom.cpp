@@ -1,20 +1,17 @@
 #include "bruit/checkers/history/atom.h"
 
-#include <charconv>
 #include <stdexcept>
 
 #include <fmt/format.h>
+
+#include "bruit/text/read_number.h"
 
 namespace bruit::workbench::txn {
 
 Atom AtomTable::intern(std::string_view edn) {
   if (edn == "nil") return Atom::nil();
-  std::uint32_t integer = 0;
-  const char* const end = edn.data() + edn.size();
-  const auto [rest, error] = std::from_chars(edn.data(), end, integer);
-  if (error == std::errc() && rest == end && integer <= Atom::integer_max) {
-    return Atom::integer(integer);
-  }
+  const auto integer = read_number<std::uint32_t>(edn);
+  if (integer && *integer <= Atom::integer_max) return Atom::integer(*integer);
   const auto found = places_.find(edn);
   if (found != places_.end()) return Atom(first_in_table + found->second);
   const auto place = static_cast<std::uint32_t>(texts_.size());

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "bruit/core/read_double.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::workbench {
 namespace {
@@ -12,11 +13,9 @@ namespace {
 // As in what Clojure prints of an object that has no notation: #object[java.lang.Object 0x1f
 // "x"].
 std::optional<Edn> to_hexadecimal(std::string_view digits, bool negative) {
-  std::int64_t value = 0;
-  const char* const last = digits.data() + digits.size();
-  const auto [end, error] = std::from_chars(digits.data(), last, value, 16);
-  if (error != std::errc() || end != last || digits.front() == '-') return std::nullopt;
-  return Edn(negative ? -value : value);
+  const auto value = read_number<std::int64_t>(digits, 16);
+  if (!value || digits.front() == '-') return std::nullopt;
+  return Edn(negative ? -*value : *value);
 }
 
 }  // namespace

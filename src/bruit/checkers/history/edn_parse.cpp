@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <array>
 #include <boost/locale/utf.hpp>
-#include <charconv>
 #include <limits>
 #include <optional>
 
@@ -11,6 +10,7 @@
 #include "bruit/basics/utf8.h"
 #include "bruit/checkers/history/edn.h"
 #include "bruit/checkers/history/edn_number.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::workbench {
 namespace {
@@ -317,12 +317,7 @@ class EdnParser {
 
   // The value of exactly four hexadecimal digits.
   static std::optional<std::uint32_t> hex_value(std::string_view digits) {
-    std::uint32_t value = 0;
-    if (digits.size() != 4) return std::nullopt;
-    const auto [end, error] =
-        std::from_chars(digits.data(), digits.data() + digits.size(), value, 16);
-    if (error != std::errc() || end != digits.data() + digits.size()) return std::nullopt;
-    return value;
+    return digits.size() == 4 ? read_number<std::uint32_t>(digits, 16) : std::nullopt;
   }
 
   Edn parse_string() {

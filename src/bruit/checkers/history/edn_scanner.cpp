@@ -1,10 +1,8 @@
 #include "bruit/checkers/history/edn_scanner.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstring>
 #include <istream>
-#include <system_error>
 
 #include <fmt/format.h>
 
@@ -12,6 +10,7 @@
 #include "bruit/checkers/history/compressed_input.h"
 #include "bruit/checkers/history/history_io.h"
 #include "bruit/checkers/history/reading/json_entry.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::workbench {
 
@@ -224,12 +223,8 @@ void EdnScanner::convert_json_object() {
 
 std::int64_t EdnScanner::take_integer(const char* what, std::int64_t most) {
   const char* const begin = position_;
-  const std::string_view token = take_token();
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(begin, begin + token.size(), number);
-  if (error != std::errc() || end != position_ || number < 0 || number > most) {
-    expected(what, begin);
-  }
+  const std::int64_t number = read_number<std::int64_t>(take_token()).value_or(-1);
+  if (number < 0 || number > most) expected(what, begin);
   return number;
 }
 

@@ -10,7 +10,7 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/phrases.h"
-#include "bruit/basics/shell_word.h"
+#include "bruit/text/shell_word.h"
 
 namespace bruit::workbench {
 namespace {

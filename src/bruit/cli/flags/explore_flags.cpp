@@ -8,9 +8,9 @@
 #include <set>
 #include <string_view>
 
-#include "bruit/basics/typed_text.h"
 #include "bruit/cli/flags/fault_names.h"
-#include "bruit/terminal/flags/read_number.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::cli {
 namespace {
@@ -92,7 +92,7 @@ KindSet parse_group(std::string_view names) {
 }
 
 unsigned parse_most(std::string_view text) {
-  const unsigned most = read_number<unsigned>(workbench::trim(text)).value_or(0);
+  const unsigned most = read_number<unsigned>(trim(text)).value_or(0);
   if (most == 0) {
     fail(
         fmt::format("\"{}\" is not a valid number of faults; expected a whole number of at least "
@@ -122,7 +122,7 @@ std::vector<KindLimit> parse_kinds(const std::vector<std::string>& groups, unsig
 std::vector<workbench::Placement> parse_placements(const std::vector<std::string>& names) {
   std::vector<workbench::Placement> placements;
   for (const auto& name : names) {
-    const auto placement = workbench::parse_placement(workbench::ascii_lower(name));
+    const auto placement = workbench::parse_placement(ascii_lower(name));
     if (!placement) {
       throw CLI::ValidationError(
           "--values",

@@ -11,12 +11,12 @@
 #include <utility>
 
 #include "bruit/basics/phrases.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/core/duration.h"
-#include "bruit/core/text/suggestion.h"
 #include "bruit/search/planning/planning.h"
-#include "bruit/terminal/flags/read_number.h"
 #include "bruit/terminal/screen.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/suggestion.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
 
@@ -64,7 +64,7 @@ std::vector<std::string> hunted_names(const std::vector<FaultKind>& kinds) {
 
 // Returns a further sentence for an error, or nothing.
 std::string suggest_fault(std::string_view written, const std::vector<std::string>& names) {
-  const std::string nearest = core::nearest_name(written, names);
+  const std::string nearest = nearest_name(written, names);
   return nearest.empty() ? "" : fmt::format(". Did you mean {}?", nearest);
 }
 
@@ -72,7 +72,7 @@ workbench::FaultValue parse_fault_value(const std::string& flag, const std::stri
                                         const FaultRow& row) {
   const std::string_view value = std::string_view(text).substr(text.find('=') + 1);
   if (takes_probability(row)) {
-    const auto probability = read_number<double>(workbench::trim(value));
+    const auto probability = read_number<double>(trim(value));
     if (probability && *probability >= 0 && *probability <= 1) return *probability;
     throw CLI::ValidationError(flag, fmt::format("{}: expected a probability from 0 to 1", text));
   }
@@ -162,7 +162,7 @@ FaultKind parse_hunted_fault(const std::string& word) {
 
 std::string with_standard_fault_name(const std::string& text) {
   const std::size_t equals = std::min(text.find('='), text.size());
-  const std::string name = workbench::ascii_lower(workbench::trim(text.substr(0, equals)));
+  const std::string name = ascii_lower(trim(text.substr(0, equals)));
   const std::optional<FaultKind> kind = workbench::find_fault_kind(name);
   return (kind ? std::string(row_of(*kind).name) : name) + text.substr(equals);
 }

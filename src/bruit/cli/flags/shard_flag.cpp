@@ -5,7 +5,7 @@
 #include <optional>
 #include <stdexcept>
 
-#include "bruit/terminal/flags/read_number.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "bruit/cli/flags/idle_test_flags.h"
-#include "bruit/terminal/flags/read_number.h"
+#include "bruit/text/read_number.h"
 #include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {

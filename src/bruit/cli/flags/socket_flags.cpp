@@ -5,9 +5,9 @@
 #include <CLI/Error.hpp>
 #include <stdexcept>
 
-#include "bruit/basics/typed_text.h"
 #include "bruit/sandbox/subnet.h"
 #include "bruit/terminal/screen.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/faults/has_fault.h"
 
 namespace bruit::cli {
@@ -44,7 +44,7 @@ CLI::Option* add_payloads_flag(CLI::App& app, bool& keeps_payloads) {
 void add_socket_flags(CLI::App& app, workbench::SandboxRequest& request,
                       std::initializer_list<const char*> real_time_flags) {
   const auto check_command = [](const std::string& command) -> std::string {
-    return workbench::trim(command).empty() ? "is empty; expected a shell command" : "";
+    return trim(command).empty() ? "is empty; expected a shell command" : "";
   };
   const auto check_subnet = [](const std::string& text) -> std::string {
     try {

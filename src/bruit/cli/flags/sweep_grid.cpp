@@ -12,13 +12,13 @@
 #include <stdexcept>
 #include <string_view>
 
-#include "bruit/basics/typed_text.h"
 #include "bruit/cli/flags/simulation_flags.h"
 #include "bruit/cli/flags/value_list.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/node/program/strategy_flags.h"
 #include "bruit/terminal/flags/every_option.h"
 #include "bruit/terminal/flags/idle_flag.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::cli {
 namespace {
@@ -50,7 +50,7 @@ std::vector<std::string> values_of(const std::string& flag, const std::string& t
     const bool is_in_seconds =
         flag == "--time-limit" || flag == "--nemesis-interval" || flag == "--recovery";
     for (std::string& value : values) {
-      if (workbench::is_bare_number(value) && value != "0") value += is_in_seconds ? "s" : "ms";
+      if (is_bare_number(value) && value != "0") value += is_in_seconds ? "s" : "ms";
     }
     return values;
   } catch (const std::invalid_argument& error) {

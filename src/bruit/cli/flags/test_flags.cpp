@@ -6,7 +6,6 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <chrono>
 #include <random>
 #include <set>
@@ -19,8 +18,9 @@
 #include "bruit/cli/flags/fault_names.h"
 #include "bruit/terminal/flags/duration_option.h"
 #include "bruit/terminal/flags/number_check.h"
-#include "bruit/terminal/flags/read_number.h"
 #include "bruit/terminal/screen.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/options/node_list.h"
 
 namespace bruit::cli {
@@ -45,12 +45,10 @@ Duration from_seconds(double seconds) {
 
 // "10" workers, or "4n" for four per node.
 std::uint32_t parse_concurrency(const std::string& text, std::size_t nodes) {
-  std::uint32_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, number);
-  const bool per_node = rest + 1 == end && *rest == 'n';
-  const std::uint64_t total = per_node ? std::uint64_t{number} * nodes : number;
-  if (error != std::errc{} || (rest != end && !per_node) || total == 0 || total > most_workers) {
+  const bool per_node = text.ends_with('n');
+  const std::string digits = text.substr(0, text.size() - (per_node ? 1 : 0));
+  const std::uint64_t total = read_number<std::uint32_t>(digits).value_or(0) * (per_node ? nodes : 1);
+  if (total == 0 || total > most_workers) {
     throw CLI::ValidationError("--concurrency",
                                fmt::format("{} is not a valid number of clients; expected 1 to {}, "
                                            "or a multiple of the node count such as 4n",
@@ -77,7 +75,7 @@ void check_lin_kv_clients(const workbench::LoadOptions& load) {
 }
 
 // Lists may have spaces around their commas: "n1, n2".
-std::string trimmed(const std::string& word) { return std::string(workbench::trim(word)); }
+std::string trimmed(const std::string& word) { return std::string(trim(word)); }
 
 // It replaces the nemesis of a challenge. FaultFlags selects the faults that Jepsen does not have.
 void replace_nemesis(const std::vector<std::string>& words, workbench::FaultOptions& faults) {
@@ -102,8 +100,8 @@ std::vector<std::string> names_in(const std::string& path) {
 
 // These names are valid, but they rarely mean what the user intended.
 void warn_of_unlikely_names(const std::vector<std::string>& names) {
-  const std::string first = workbench::ascii_lower(names.front());
-  if (names.size() == 1 && workbench::is_bare_number(first)) {
+  const std::string first = ascii_lower(names.front());
+  if (names.size() == 1 && is_bare_number(first)) {
     terminal::warn(
         "warning: the cluster has one node, named \"{0}\". For {0} nodes, use "
         "--node-count {0}\n",

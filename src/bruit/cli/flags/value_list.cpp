@@ -2,14 +2,14 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <map>
 #include <stdexcept>
 
-#include "bruit/basics/typed_text.h"
 #include "bruit/core/duration.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::cli {
 namespace {
@@ -38,10 +38,8 @@ std::optional<std::int64_t> parse_billionths(std::string_view text) {
   }
   std::string digits(whole);
   digits.append(fraction).append(places - fraction.size(), '0');
-  std::int64_t units = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), units);
-  if (error != std::errc{} || units > most_units) return std::nullopt;
-  return units;
+  const auto units = read_number<std::int64_t>(digits);
+  return units > most_units ? std::nullopt : units;
 }
 
 std::optional<Quantity> parse_quantity(std::string_view text) {
@@ -115,7 +113,7 @@ std::vector<std::string> expand_list(std::string_view text) {
   bool dots = false;  // were the last item
   for (bool more = true; more;) {
     const std::size_t comma = text.find(',');
-    const std::string_view item = workbench::trim(text.substr(0, comma));
+    const std::string_view item = trim(text.substr(0, comma));
     more = comma != std::string_view::npos;
     if (more) text.remove_prefix(comma + 1);
     if (item.empty()) throw std::invalid_argument("a value is empty");

@@ -12,8 +12,8 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/cli/hints/stray_argument.h"
-#include "bruit/core/text/suggestion.h"
 #include "bruit/terminal/hints.h"
+#include "bruit/text/suggestion.h"
 
 namespace bruit::cli {
 namespace {
@@ -107,7 +107,7 @@ class ArgumentChecker {
   void check_single_dash(const std::string& word) const {
     const std::string flag = spelled_flag(word);
     if (flag == "--help" || flag.size() < 4) return;  // -help prints the help already
-    const std::string meant = is_long_flag(flag) ? flag : core::nearest_name(flag, flags_);
+    const std::string meant = is_long_flag(flag) ? flag : nearest_name(flag, flags_);
     const bool may_be_short_flag = command_->get_option_no_throw(word.substr(0, 2)) != nullptr;
     const bool has_digit = flag.find_first_of("0123456789") != std::string::npos;
     constexpr std::size_t telling_size = 8;

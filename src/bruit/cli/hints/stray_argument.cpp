@@ -10,10 +10,10 @@
 #include <system_error>
 
 #include "bruit/application/file/application_file.h"
-#include "bruit/basics/shell_word.h"
 #include "bruit/cli/hunt/finding_file.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/terminal/hints.h"
+#include "bruit/text/shell_word.h"
 #include "bruit/workbench/workloads/challenge.h"
 
 namespace bruit::cli {
@@ -67,7 +67,7 @@ bool names_application(const std::string& word) {
 }
 
 std::string hint_for_argument(const CLI::App& command, const std::string& word) {
-  const std::string typed = workbench::word_for_shell(word);
+  const std::string typed = word_for_shell(word);
   if (const std::optional<ArgumentMeaning> meaning = meaning_of_argument(word)) {
     return fmt::format("{0} {1}; did you mean {2}?", typed, meaning->what,
                        has_flag(command, meaning->flag)

@@ -12,7 +12,6 @@
 
 #include "bruit/application/file/application_file.h"
 #include "bruit/basics/phrases.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/cli/application_flags.h"
 #include "bruit/cli/flags/complete_flags.h"
 #include "bruit/cli/flags/fault_names.h"
@@ -37,6 +36,7 @@
 #include "bruit/terminal/flags/idle_flag.h"
 #include "bruit/terminal/flags/number_check.h"
 #include "bruit/terminal/screen.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/judge/judge.h"
 #include "bruit/workbench/runs/shims.h"
@@ -313,8 +313,7 @@ void HuntSetup::print_notes(const workbench::HuntPlan& plan,
       terminal::warn("note: a failure may not repeat: {}. {}\n", cause, remedy);
     }
   }
-  if (app_->count("--for") > 0 &&
-      workbench::is_bare_number(app_->get_option("--for")->results().back())) {
+  if (app_->count("--for") > 0 && is_bare_number(app_->get_option("--for")->results().back())) {
     terminal::warn(
         "note: --for without a unit is in milliseconds. For a minute, write --for 60s\n");
   }

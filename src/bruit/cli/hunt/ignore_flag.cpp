@@ -11,9 +11,9 @@
 #include <stdexcept>
 #include <system_error>
 
-#include "bruit/basics/typed_text.h"
 #include "bruit/cli/hunt/finding_file.h"
-#include "bruit/core/text/suggestion.h"
+#include "bruit/text/suggestion.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/judge/judge.h"
 
 namespace bruit::cli {
@@ -23,7 +23,7 @@ std::vector<std::string> parts_between_commas(const std::string& text) {
   std::vector<std::string> parts;
   std::istringstream list(text);
   for (std::string part; std::getline(list, part, ',');) {
-    if (!workbench::trim(part).empty()) parts.emplace_back(workbench::trim(part));
+    if (!trim(part).empty()) parts.emplace_back(trim(part));
   }
   return parts;
 }
@@ -57,9 +57,9 @@ void add_ignored(const std::string& written, Ignored& found) {
   std::vector<std::string>& words = found.words;
   constexpr std::size_t identity_size = 16;
   const std::vector<std::string> kinds = workbench::violation_kind_names();
-  const std::string word = workbench::ascii_lower(written.substr(written.starts_with(':') ? 1 : 0));
+  const std::string word = ascii_lower(written.substr(written.starts_with(':') ? 1 : 0));
   for (const std::string& kind : kinds) {
-    if (workbench::ascii_lower(kind) == word) return words.push_back(kind);
+    if (ascii_lower(kind) == word) return words.push_back(kind);
   }
   if (word.size() == identity_size && word.find_first_not_of("0123456789abcdef") > identity_size) {
     return words.push_back(word);
@@ -71,7 +71,7 @@ void add_ignored(const std::string& written, Ignored& found) {
     throw std::invalid_argument(written +
                                 " does not exist. Name a finding, or a directory of them");
   }
-  const std::string nearest = core::nearest_name(word, kinds);
+  const std::string nearest = nearest_name(word, kinds);
   throw std::invalid_argument(
       fmt::format("{} is not a kind of violation, and not a file. {}", written,
                   nearest.empty() ? "A finding names its own in the line \"Kind of violation\""

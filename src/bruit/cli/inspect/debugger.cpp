@@ -14,7 +14,6 @@
 #include <cstdlib>
 #include <filesystem>
 #include <memory>
-#include <sstream>
 #include <stdexcept>
 #include <string>
 #include <system_error>
@@ -28,6 +27,7 @@
 #include "bruit/cli/output/command_line.h"
 #include "bruit/platform/descriptor.h"
 #include "bruit/platform/processes.h"
+#include "bruit/platform/search_path.h"
 #include "bruit/workbench/nodes/processes/descendants.h"
 #include "bruit/workbench/options/application.h"
 
@@ -136,11 +136,7 @@ std::optional<int> await_gdb(pid_t gdb, const std::atomic<bool>& interrupted) {
 }  // namespace
 
 void require_gdb() {
-  const char* const path = std::getenv("PATH");
-  std::istringstream directories(path != nullptr ? path : "/usr/bin:/bin");
-  for (std::string directory; std::getline(directories, directory, ':');) {
-    if (::access((std::filesystem::path(directory) / "gdb").c_str(), X_OK) == 0) return;
-  }
+  if (platform::find_on_path("gdb")) return;
   throw std::invalid_argument(
       "--gdb needs gdb, which is not on the PATH. Install it, or write core files with --core DIR");
 }

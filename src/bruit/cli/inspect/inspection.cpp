@@ -13,7 +13,6 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/phrases.h"
-#include "bruit/basics/shell_word.h"
 #include "bruit/cli/hunt/finding_file.h"
 #include "bruit/cli/hunt/hunt_folder.h"
 #include "bruit/cli/hunt/kept_run.h"
@@ -24,6 +23,7 @@
 #include "bruit/cli/output/progress_line.h"
 #include "bruit/core/duration.h"
 #include "bruit/terminal/screen.h"
+#include "bruit/text/shell_word.h"
 #include "bruit/workbench/options/application.h"
 #include "bruit/workbench/runs/stopped_run.h"
 
@@ -114,7 +114,7 @@ std::string describe_active_faults(const StoppedRun& run, const InspectRequest& 
 std::string guest_command(const InspectRequest& request) {
   const char* const terminal = std::getenv("TERM");
   const std::string start =
-      terminal != nullptr ? "export TERM=" + workbench::word_for_shell(terminal) + "; " : "";
+      terminal != nullptr ? "export TERM=" + word_for_shell(terminal) + "; " : "";
   if (!request.command.empty()) return start + request.command;
   return start + R"(export PS1="$BRUIT_NODE\\$ " HISTFILE=; )" +
          "command -v bash >/dev/null && exec bash --norc; exec sh";

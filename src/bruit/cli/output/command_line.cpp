@@ -5,11 +5,11 @@
 
 #include <string_view>
 
-#include "bruit/basics/shell_word.h"
+#include "bruit/text/shell_word.h"
 
 namespace bruit::cli {
 
-std::string in_quotes(std::string_view word) { return workbench::in_shell_quotes(word); }
+std::string in_quotes(std::string_view word) { return in_shell_quotes(word); }
 
 std::vector<std::string> words_of(const CLI::Option& option) {
   if (option.count() == 0) return {};
@@ -26,7 +26,7 @@ std::vector<std::string> words_of(const CLI::Option& option) {
 
 std::string shell_line(const std::vector<std::string>& words) {
   std::vector<std::string> parts;
-  for (const std::string& word : words) parts.push_back(workbench::word_for_shell(word));
+  for (const std::string& word : words) parts.push_back(word_for_shell(word));
   return fmt::format("{}", fmt::join(parts, " "));
 }
 

@@ -12,27 +12,12 @@
 #include <string_view>
 
 #include "bruit/cli/output/command_line.h"
+#include "bruit/platform/search_path.h"
 
 namespace bruit::cli {
-namespace {
-
-bool on_path(const std::string& program) {
-  const char* path = std::getenv("PATH");
-  std::string_view rest = path == nullptr ? "" : path;
-  for (bool more = true; more;) {
-    const std::size_t colon = rest.find(':');
-    const std::filesystem::path file = std::filesystem::path(rest.substr(0, colon)) / program;
-    if (std::filesystem::is_regular_file(file) && ::access(file.c_str(), X_OK) == 0) return true;
-    more = colon != std::string_view::npos;
-    if (more) rest.remove_prefix(colon + 1);
-  }
-  return false;
-}
-
-}  // namespace
 
 void require_gnuplot() {
-  if (on_path("gnuplot")) return;
+  if (platform::find_on_path("gnuplot")) return;
   throw std::invalid_argument(
       "--plot needs the program gnuplot, which is not installed (Debian: apt-get install "
       "gnuplot-nox); --csv writes the same data for other plotting programs");

@@ -1,8 +1,8 @@
 #include "bruit/core/feed/cursor.h"
 
 #include <algorithm>
-#include <charconv>
-#include <system_error>
+
+#include "bruit/text/read_number.h"
 
 namespace bruit::core {
 
@@ -11,18 +11,11 @@ std::string to_string(Cursor cursor) {
 }
 
 std::optional<Cursor> parse_cursor(std::string_view text) {
-  const auto parse = [](std::string_view digits, std::uint64_t& number) {
-    const char* end = digits.data() + digits.size();
-    const auto [rest, error] = std::from_chars(digits.data(), end, number);
-    return error == std::errc{} && rest == end;
-  };
   const std::size_t dash = text.find('-');
-  Cursor cursor;
-  if (dash == std::string_view::npos || !parse(text.substr(0, dash), cursor.run) ||
-      !parse(text.substr(dash + 1), cursor.position)) {
-    return std::nullopt;
-  }
-  return cursor;
+  const auto run = read_number<std::uint64_t>(text.substr(0, dash));
+  const auto position = read_number<std::uint64_t>(text.substr(dash + 1));
+  if (dash == std::string_view::npos || !run || !position) return std::nullopt;
+  return Cursor{.run = *run, .position = *position};
 }
 
 std::uint64_t new_run(std::uint64_t unix_milliseconds, std::uint64_t random,

@@ -10,6 +10,7 @@
 
 #include "bruit/core/fnv.h"
 #include "bruit/journal/bytes.h"
+#include "bruit/platform/durable_files.h"
 
 namespace bruit::mesh::detail {
 namespace {
@@ -35,24 +36,8 @@ RestartRecord decode_restart_content(journal::Decoder in) {
   return record;
 }
 
-// Opens `path`, writes `bytes`, and syncs it.
-std::error_code write_and_sync(const std::filesystem::path& path, int flags,
-                               std::string_view bytes) {
-  const int descriptor = ::open(path.c_str(), flags | O_CLOEXEC, 0600);
-  if (descriptor == -1) return {errno, std::generic_category()};
-  int error = 0;
-  while (error == 0 && !bytes.empty()) {
-    const ssize_t written = ::write(descriptor, bytes.data(), bytes.size());
-    if (written >= 0) {
-      bytes.remove_prefix(static_cast<std::size_t>(written));
-    } else if (errno != EINTR) {
-      error = errno;
-    }
-  }
-  // Some file systems cannot sync a directory, and report that as EINVAL.
-  if (error == 0 && ::fsync(descriptor) != 0 && errno != EINVAL) error = errno;
-  ::close(descriptor);
-  return {error, std::generic_category()};
+std::error_code error_unless(bool has_succeeded) {
+  return {has_succeeded ? 0 : errno, std::generic_category()};
 }
 
 }  // namespace
@@ -105,17 +90,13 @@ std::optional<RestartRecord> load_restart_record(const Options& options, const c
 }
 
 std::error_code store_restart_record(const std::filesystem::path& file, std::string_view bytes) {
-  const std::filesystem::path temporary = file.string() + "-new";
-  ::unlink(temporary.c_str());  // A file that a crash has left would keep its mode.
-  std::error_code error = write_and_sync(temporary, O_WRONLY | O_CREAT | O_EXCL, bytes);
-  if (!error) std::filesystem::rename(temporary, file, error);
-  if (!error) return write_and_sync(file.parent_path(), O_RDONLY | O_DIRECTORY, {});
-  ::unlink(temporary.c_str());
-  return error;
+  return error_unless(platform::replace_durably(file, bytes, 0600).is_open());
 }
 
 std::error_code append_durably(const std::filesystem::path& file, std::string_view bytes) {
-  return write_and_sync(file, O_WRONLY | O_APPEND, bytes);
+  const platform::Descriptor end(::open(file.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC));
+  return error_unless(end.is_open() && platform::write_whole(end.get(), bytes) &&
+                      ::fsync(end.get()) == 0);
 }
 
 }  // namespace bruit::mesh::detail

@@ -3,10 +3,11 @@
 #include <unistd.h>
 
 #include <cstdlib>
-#include <sstream>
 #include <stdexcept>
 #include <string>
 #include <system_error>
+
+#include "bruit/platform/search_path.h"
 
 namespace bruit::platform {
 namespace {
@@ -18,27 +19,13 @@ fs::path& located_executable() {
   return path;
 }
 
-// Returns an empty path if no directory of PATH has the program.
-fs::path search_path(const std::string& name) {
-  const char* const variable = std::getenv("PATH");
-  std::istringstream directories(variable == nullptr ? "" : variable);
-  for (std::string directory; std::getline(directories, directory, ':');) {
-    fs::path candidate = fs::path(directory) / name;
-    std::error_code ignored;
-    if (fs::is_regular_file(candidate, ignored) && ::access(candidate.c_str(), X_OK) == 0) {
-      return candidate;
-    }
-  }
-  return {};
-}
-
 }  // namespace
 
 void set_invocation_name(const char* name) {
   const std::string word = name == nullptr ? "" : name;
   std::error_code ignored;
   located_executable() =
-      fs::canonical(word.contains('/') ? fs::path(word) : search_path(word), ignored);
+      fs::canonical(word.contains('/') ? fs::path(word) : find_on_path(word).value_or(""), ignored);
 }
 
 fs::path executable_path() {

@@ -10,8 +10,8 @@
 #include <span>
 #include <utility>
 
-#include "bruit/basics/typed_text.h"
 #include "bruit/search/aims/segment_moments.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/record/message_shape.h"
 
 namespace bruit::workbench {

@@ -9,7 +9,7 @@
 #include <span>
 #include <utility>
 
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/record/message_shape.h"
 
 namespace bruit::workbench {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cmath>
 #include <cstdlib>
@@ -14,6 +13,7 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/core/duration.h"
+#include "bruit/text/read_number.h"
 #include "bruit/workbench/warnings/conduct.h"
 
 namespace bruit::workbench {
@@ -211,14 +211,12 @@ class CaseFlagParser {
 }  // namespace
 
 std::uint64_t parse_count(std::string_view text, std::uint64_t least, std::uint64_t most) {
-  std::uint64_t count = 0;
-  const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, count);
-  if (error != std::errc{} || rest != end || count < least || count > most) {
+  const auto count = read_number<std::uint64_t>(text);
+  if (!count || *count < least || *count > most) {
     throw std::invalid_argument(
         fmt::format("\"{}\" is not a whole number from {} to {}", excerpt(text), least, most));
   }
-  return count;
+  return *count;
 }
 
 Duration parse_check_time(const std::string& text) {

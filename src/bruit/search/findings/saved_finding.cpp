@@ -14,11 +14,11 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/plain_text.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/core/duration.h"
 #include "bruit/search/findings/aim_words.h"
 #include "bruit/search/findings/case_flags.h"
 #include "bruit/search/other_seeds.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/faults/schedule_words.h"
 #include "bruit/workbench/options/application.h"

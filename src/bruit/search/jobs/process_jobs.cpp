@@ -13,10 +13,10 @@
 #include <thread>
 #include <utility>
 
-#include "bruit/basics/shell_word.h"
 #include "bruit/checkers/history/store.h"
 #include "bruit/platform/processes.h"
 #include "bruit/sandbox/private_files.h"
+#include "bruit/text/shell_word.h"
 #include "bruit/workbench/record/record_file.h"
 
 namespace bruit::workbench {

@@ -1,10 +1,10 @@
 #include "bruit/simulator/members/key_workload.h"
 
-#include <charconv>
 #include <chrono>
 #include <set>
 
 #include "bruit/core/check.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::workbench {
 namespace {
@@ -47,10 +47,7 @@ std::optional<core::Copies::Wanted> KeyWorkload::draw_wait(core::Time now) {
 }
 
 std::uint32_t KeyWorkload::number_in(std::string_view text) {
-  std::uint32_t number = 0;
-  const char* const end = text.data() + text.size();
-  BRUIT_CHECK(std::from_chars(text.data(), end, number).ptr == end);
-  return number;
+  return read_number<std::uint32_t>(text).value();
 }
 
 }  // namespace bruit::workbench

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "bruit/terminal/flags/read_number.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstddef>
 
 #include "bruit/basics/phrases.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
 

@@ -4,13 +4,13 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <stdexcept>
 #include <type_traits>
 #include <utility>
 
 #include "bruit/core/duration.h"
 #include "bruit/core/read_double.h"
+#include "bruit/text/read_number.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/faults/schedule_words.h"
@@ -514,15 +514,9 @@ class FaultReader {
 
   template <typename Number>
   static bool number(std::string_view text, Number& result) {
-    const char* const end = text.data() + text.size();
-    const auto [rest, error] = [&] {
-      if constexpr (std::is_same_v<Number, double>) {
-        return core::read_double(text.data(), end, result);
-      } else {
-        return std::from_chars(text.data(), end, result);
-      }
-    }();
-    return error == std::errc{} && rest == end;
+    const auto read = read_number<Number>(text);
+    result = read.value_or(result);
+    return read.has_value();
   }
 
   std::string_view keyword_;

@@ -4,13 +4,13 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <limits>
 #include <stdexcept>
 
 #include "bruit/basics/phrases.h"
 #include "bruit/checkers/history/edn_items.h"
 #include "bruit/checkers/history/history_io.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::workbench {
 namespace {
@@ -76,10 +76,7 @@ const Signature& signature_of(std::string_view verb, Workload workload) {
 std::int32_t parse_argument(std::string_view word, Workload workload) {
   constexpr std::int32_t most = std::numeric_limits<std::int32_t>::max();
   const std::int32_t least = workload == Workload::pn_counter ? -most : 0;
-  std::int32_t number = 0;
-  const char* const end = word.data() + word.size();
-  const auto [rest, error] = std::from_chars(word.data(), end, number);
-  if (error == std::errc{} && rest == end && number >= least) return number;
+  if (const auto number = read_number<std::int32_t>(word); number >= least) return *number;
   throw std::invalid_argument(
       fmt::format("expected a whole number from {} to {}, found \"{}\"", least, most, word));
 }

@@ -5,7 +5,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 #include <type_traits>
 #include <utility>
 #include <set>
@@ -13,16 +12,13 @@
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/plain_text.h"
 #include "bruit/core/duration.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/faults/fault_lines.h"
 #include "bruit/workbench/faults/schedule_words.h"
 
 namespace bruit::workbench {
 namespace {
-
-bool read_whole(std::string_view text, std::uint32_t& number) {
-  const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc{} && rest == text.data() + text.size();
-}
 
 class ScenarioParser {
  public:
@@ -181,8 +177,9 @@ class ScenarioParser {
     if (words.size() == 1 && words[0] == "none") return;
     Invocation what = in_line(
         [&] { return parse_invocation(words.subspan(words.empty() ? 0 : 1), bounds_.workload); });
-    std::uint32_t client = 0;
-    const bool is_number = read_whole(words[0], client);
+    const auto written = read_number<std::uint32_t>(words[0]);
+    const bool is_number = written.has_value();
+    std::uint32_t client = written.value_or(0);
     const bool is_for_node = !is_number && context_.numbers.contains(words[0]);
     if (is_for_node) client = context_.numbers.at(words[0]);
     if (is_for_node && client >= bounds_.clients) {

@@ -8,8 +8,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "bruit/basics/typed_text.h"
 #include "bruit/core/duration.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench {
 namespace {

@@ -9,9 +9,9 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/plain_text.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/read_double.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/network/latency_table.h"
 
 namespace bruit::workbench {

@@ -11,8 +11,8 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/plain_text.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/core/read_double.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench {
 namespace {

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "bruit/basics/plain_text.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/network/latency_matrix.h"
 
 namespace bruit::workbench {

@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/phrases.h"
 #include "bruit/basics/utf8.h"
+#include "bruit/text/read_number.h"
 #include "bruit/workbench/network/client_codec.h"
 #include "bruit/workbench/nodes/loose_json.h"
 
@@ -41,12 +41,9 @@ std::optional<Endpoint> Lines::find(std::string_view name) const {
   if (const auto service = parse_service(name)) return Endpoint::service(*service);
   if (name.size() < 2 || name[0] != 'c') return std::nullopt;
   if (name[1] == '0' && name.size() > 2) return std::nullopt;  // c04 is not c4
-  std::uint32_t number = 0;
-  const auto [end, error] = std::from_chars(name.data() + 1, name.data() + name.size(), number);
-  if (error != std::errc{} || end != name.data() + name.size() || number >= clients_seen_) {
-    return std::nullopt;
-  }
-  return Endpoint::client(number);
+  const auto number = read_number<std::uint32_t>(name.substr(1));
+  if (!number || *number >= clients_seen_) return std::nullopt;
+  return Endpoint::client(*number);
 }
 
 void Lines::write(const Packet& packet, std::uint32_t node, std::string& out) {

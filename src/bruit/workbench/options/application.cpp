@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench {
 

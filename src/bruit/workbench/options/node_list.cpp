@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "bruit/basics/plain_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench {
 namespace {

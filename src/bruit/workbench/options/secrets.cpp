@@ -7,7 +7,7 @@
 #include <ranges>
 
 #include "bruit/basics/plain_text.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench {
 namespace {

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench {
 namespace {

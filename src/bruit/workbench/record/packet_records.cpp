@@ -11,7 +11,7 @@
 #include "bruit/basics/phrases.h"
 #include "bruit/basics/sort_by.h"
 #include "bruit/basics/text_shapes.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench {
 namespace {

@@ -1,11 +1,10 @@
 #include "bruit/workbench/runs/shims.h"
 
-#include <unistd.h>
-
-#include <cstdlib>
 #include <fstream>
 #include <sstream>
 #include <string>
+
+#include "bruit/platform/search_path.h"
 
 namespace bruit::workbench {
 namespace {
@@ -21,16 +20,6 @@ std::string first_line_of_script(const fs::path& file) {
   return line;
 }
 
-std::optional<fs::path> find_in_path(const std::string& name) {
-  const char* const path = std::getenv("PATH");
-  std::istringstream folders(path == nullptr ? "" : path);
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    const fs::path file = fs::path(folder) / name;
-    if (fs::is_regular_file(file) && ::access(file.c_str(), X_OK) == 0) return file;
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
 std::optional<fs::path> shim_before(const fs::path& program) {
@@ -40,7 +29,7 @@ std::optional<fs::path> shim_before(const fs::path& program) {
   while (words >> word && (word.starts_with('-') || word.find('=') != std::string::npos)) {
   }
   if (!words || word.find('/') != std::string::npos) return std::nullopt;
-  const auto interpreter = find_in_path(word);
+  const auto interpreter = platform::find_on_path(word);
   if (!interpreter || first_line_of_script(*interpreter).empty()) return std::nullopt;
   // The system's own launcher, such as that of Elixir, is all that there is.
   if (interpreter->parent_path() == "/usr/bin") return std::nullopt;

@@ -17,6 +17,7 @@
 #include "bruit/agent/client/stop_request.h"
 #include "bruit/agent/protocol/limits.h"
 #include "bruit/agent/protocol/writer.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::agent {
 namespace {
@@ -61,7 +62,7 @@ class Exporter {
     std::size_t total = 0;
     for (int database = first; database <= last; ++database) {
       select(database);
-      total += to_integer<std::size_t>(checked(connection_.call({"DBSIZE"})).text).value_or(0);
+      total += read_number<std::size_t>(checked(connection_.call({"DBSIZE"})).text).value_or(0);
     }
     Progress progress("exported", options_.pattern == "*" ? total : 0);
     for (int database = first; database <= last; ++database) {
@@ -140,7 +141,7 @@ class Exporter {
     if (results.size() != 2 * keys.size()) fail_unexpected_reply();
     for (std::size_t i = 0; i < keys.size(); ++i) {
       Reply value = checked(std::move(results[2 * i]));
-      const auto ttl = to_integer<std::int64_t>(checked(results[2 * i + 1]).text);
+      const auto ttl = read_number<std::int64_t>(checked(results[2 * i + 1]).text);
       if (!ttl) fail_unexpected_reply();
       if (value.is_null || *ttl < never_expires) continue;  // The key has gone since the scan.
       const auto deadline = *ttl == never_expires ? std::nullopt : std::optional(now + *ttl);

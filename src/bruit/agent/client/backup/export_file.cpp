@@ -4,12 +4,10 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
-#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <stdexcept>
 
-#include "bruit/agent/client/locked_file.h"
 #include "bruit/agent/client/stop_request.h"
 #include "bruit/agent/protocol/limits.h"
 
@@ -58,9 +56,8 @@ void ExportFile::flush(std::size_t bytes) {
 void ExportFile::finish() {
   flush(buffer_.size());
   if (temporary_.empty()) return;
-  if (::fsync(file_.get()) != 0 || std::rename(temporary_.c_str(), target_.c_str()) != 0) fail();
+  if (!platform::rename_durably(file_, temporary_, target_)) fail();
   temporary_.clear();
-  sync_parent_directory(target_);
 }
 
 void ExportFile::fail() const {

@@ -11,6 +11,7 @@
 #include "bruit/agent/client/commands.h"
 #include "bruit/agent/protocol/limits.h"
 #include "bruit/agent/protocol/text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::agent {
 namespace {
@@ -63,12 +64,7 @@ void ImportFile::copy_to_temporary_file() {
   }
   if (!copy.is_open()) fail(action);
   while (read_more() > 0) {
-    // A second write names the cause of a short one.
-    const auto size = ::write(copy.get(), buffer_.data(), buffer_.size());
-    if (size < 0 || !write_whole(copy.get(), std::string_view(buffer_).substr(
-                                                 static_cast<std::size_t>(size)))) {
-      fail(action);
-    }
+    if (!write_whole(copy.get(), buffer_)) fail(action);
     buffer_.clear();
   }
   file_ = std::move(copy);
@@ -116,7 +112,7 @@ std::optional<std::string_view> ImportFile::next_line() {
 std::optional<SavedKey> ImportFile::next() {
   while (const auto line = next_line()) {
     // Files that were joined can have a byte order mark on any line.
-    const std::string_view text = trimmed(without_byte_order_mark(*line));
+    const std::string_view text = trim(without_byte_order_mark(*line));
     try {
       if (!is_utf8(text)) throw std::invalid_argument("it is not UTF-8 text, as an export is");
       if (!text.empty()) return parse_key_line(text);

@@ -9,6 +9,7 @@
 
 #include "bruit/agent/protocol/glob.h"
 #include "bruit/agent/protocol/refusal_codes.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::agent {
 namespace {
@@ -114,7 +115,7 @@ void key_ttl(KeyAccess& keys, Arguments arguments, Writer& reply) {
 }
 
 void key_scan(KeyAccess& keys, Arguments arguments, Writer& reply) {
-  auto cursor = to_integer<std::uint64_t>(arguments[1]);
+  auto cursor = read_number<std::uint64_t>(arguments[1]);
   if (!cursor) throw CommandError("ERR invalid cursor");
   const ScanOptions options = scan_options(arguments.subspan(2));
   Elements found(reply);

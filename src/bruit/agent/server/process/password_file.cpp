@@ -12,6 +12,7 @@
 
 #include "bruit/agent/protocol/limits.h"
 #include "bruit/agent/protocol/text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::agent {
 namespace {
@@ -72,7 +73,7 @@ std::vector<PasswordLine> password_lines(std::string_view text) {
   std::vector<PasswordLine> lines;
   for (std::size_t number = 1; !text.empty(); ++number) {
     // Files that were joined can have a byte order mark on any line.
-    const std::string_view line = trimmed(without_byte_order_mark(take_password_line(text)));
+    const std::string_view line = trim(without_byte_order_mark(take_password_line(text)));
     if (!looks_blank(line)) lines.push_back({number, line});
   }
   const std::string_view comment = lines.size() > 1 ? "#" : "# ";

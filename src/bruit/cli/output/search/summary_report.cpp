@@ -12,7 +12,7 @@
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/phrases.h"
 #include "bruit/basics/sort_by.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/record/verdict.h"
 
@@ -28,7 +28,7 @@ bool has_kind(const RemarkKinds& kinds, std::string_view kind) {
 }
 
 bool tells_of_assertion(const Remarks::Example& example) {
-  return workbench::ascii_lower(example.text).contains("assert");
+  return ascii_lower(example.text).contains("assert");
 }
 
 // Failed assertions come first, because a rare wrong result matters more than many refused

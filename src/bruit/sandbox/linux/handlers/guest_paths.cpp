@@ -8,12 +8,12 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <climits>
 #include <filesystem>
 
 #include "bruit/sandbox/linux/calls.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::sandbox {
 namespace {
@@ -49,11 +49,9 @@ Descriptor open_in_proc(const Machine& machine, const Tracee& tracee, const Desc
   if (name == "thread-self") {
     return open_entry_of(tracee, "task/" + std::to_string(tracee.tid()));
   }
-  pid_t id = 0;
-  const char* const end = name.data() + name.size();
-  if (std::from_chars(name.data(), end, id).ptr == end && machine.ids.to_real(id) != id &&
-      !has_descriptors(path_of_own(directory))) {
-    name = std::to_string(machine.ids.to_real(id));
+  const auto id = read_number<pid_t>(name);
+  if (id && machine.ids.to_real(*id) != *id && !has_descriptors(path_of_own(directory))) {
+    name = std::to_string(machine.ids.to_real(*id));
   }
   return Descriptor(::openat(directory.get(), name.c_str(), only_path));
 }

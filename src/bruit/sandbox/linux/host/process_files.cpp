@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <charconv>
 #include <fstream>
 #include <map>
 #include <sstream>
 #include <string_view>
 
 #include "bruit/sandbox/linux/platform.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::sandbox {
 namespace {
@@ -33,11 +33,7 @@ struct Task {
 };
 
 // It is 0 unless the whole name is a number.
-pid_t id_named(const std::string& name) {
-  pid_t id = 0;
-  const char* const end = name.data() + name.size();
-  return std::from_chars(name.data(), end, id).ptr == end ? id : 0;
-}
+pid_t id_named(const std::string& name) { return read_number<pid_t>(name).value_or(0); }
 
 // A process is listed until its parent has waited for it.
 std::vector<pid_t> listed_processes(Machine& machine) {

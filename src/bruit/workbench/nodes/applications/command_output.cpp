@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "bruit/basics/excerpt.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/core/fnv.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/record/message_shape.h"
 
 namespace bruit::workbench {

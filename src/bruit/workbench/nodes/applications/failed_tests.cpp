@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "bruit/basics/excerpt.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/record/message_shape.h"
 
 namespace bruit::workbench {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "bruit/basics/excerpt.h"
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "bruit/basics/typed_text.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench {
 namespace {

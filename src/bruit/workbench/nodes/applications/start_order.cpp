@@ -6,6 +6,7 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/plain_text.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/nodes/applications/command_output.h"
 #include "bruit/workbench/record/log_quote.h"
 

@@ -12,6 +12,8 @@
 #include <stdexcept>
 #include <string_view>
 
+#include "bruit/platform/search_path.h"
+
 namespace bruit::workbench {
 namespace {
 
@@ -38,13 +40,7 @@ std::string locate_program(const std::string& name) {
                : std::string();
   };
   if (name.contains('/') || is_existing_file(name)) return usable(name);
-  const char* const variable = std::getenv("PATH");
-  std::istringstream directories(variable == nullptr ? "" : variable);
-  for (std::string directory; std::getline(directories, directory, ':');) {
-    std::string found = usable(std::filesystem::path(directory) / name);
-    if (!found.empty()) return found;
-  }
-  return {};
+  return platform::find_on_path(name).transform(usable).value_or("");
 }
 
 // The words of `bin`, unless it is the name of a file, and then the arguments.

@@ -1,15 +1,15 @@
 #include "bruit/workbench/nodes/segments/packet_labels.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <optional>
 #include <utility>
 #include <vector>
 
 #include "bruit/basics/text_shapes.h"
-#include "bruit/basics/typed_text.h"
 #include "bruit/core/fnv.h"
+#include "bruit/text/read_number.h"
+#include "bruit/text/typed_text.h"
 #include "bruit/workbench/nodes/segments/label_text.h"
 #include "bruit/workbench/record/message_shape.h"
 
@@ -86,11 +86,7 @@ std::string label_of_http(LabelledConnection& /*connection*/, std::string_view b
 // RESP: a line with a type and a count.
 std::optional<std::size_t> take_resp_count(std::string_view& bytes, std::string_view types) {
   if (bytes.empty() || !types.contains(bytes.front())) return std::nullopt;
-  const std::string_view digits = take_until(bytes, "\r\n").substr(1);
-  std::size_t count = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), count);
-  return error == std::errc() && end == digits.data() + digits.size() ? std::optional(count)
-                                                                      : std::nullopt;
+  return read_number<std::size_t>(take_until(bytes, "\r\n").substr(1));
 }
 
 // The strings at the front of an array.

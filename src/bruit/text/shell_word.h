@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace bruit::workbench {
+namespace bruit {
 
 // One word for a shell, whatever is in it.
 inline std::string in_shell_quotes(std::string_view word) {
@@ -24,4 +24,4 @@ inline std::string word_for_shell(const std::string& word) {
   return in_shell_quotes(word);
 }
 
-}  // namespace bruit::workbench
+}  // namespace bruit

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string_view>
 
-namespace bruit::core {
+namespace bruit {
 
 inline constexpr std::size_t toml_key_parts_max = 16;
 
@@ -47,4 +47,4 @@ inline std::optional<std::size_t> find_deep_toml_key(std::string_view text) {
   return std::nullopt;
 }
 
-}  // namespace bruit::core
+}  // namespace bruit

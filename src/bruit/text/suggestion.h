@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-namespace bruit::core {
+namespace bruit {
 
 // Letters to add, leave out or replace, and neighbours to swap (Damerau, 1964).
 inline std::size_t edit_distance(std::string_view a, std::string_view b) {
@@ -31,8 +31,8 @@ inline std::size_t edit_distance(std::string_view a, std::string_view b) {
   return row.back();
 }
 
-// The name that begins with `written`, or else the one that takes the fewest changes of a letter, if
-// these are few for its length. It is empty if there is none.
+// The name that begins with `written`, or else the one that takes the fewest changes of a letter,
+// if these are few for its length. It is empty if there is none.
 inline std::string nearest_name(std::string_view written, std::span<const std::string> names) {
   const std::size_t dashes = std::min(written.find_first_not_of('-'), written.size());
   const std::size_t letters = written.size() - dashes;
@@ -52,4 +52,4 @@ inline std::string nearest_name(std::string_view written, std::span<const std::s
   return nearest;
 }
 
-}  // namespace bruit::core
+}  // namespace bruit
