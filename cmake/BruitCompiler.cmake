@@ -6,12 +6,12 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 # Older compilers fail somewhere inside; say it here instead.
-foreach(minimum "GNU 16" "Clang 20")
+foreach(minimum "GNU 16" "Clang 22")
   separate_arguments(minimum)
   list(GET minimum 0 compiler)
   list(GET minimum 1 version)
   if(CMAKE_CXX_COMPILER_ID STREQUAL compiler AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS version)
-    message(FATAL_ERROR "bruit needs g++ 16 or clang 20, or newer. ${CMAKE_CXX_COMPILER} is "
+    message(FATAL_ERROR "bruit needs g++ 16 or clang 22, or newer. ${CMAKE_CXX_COMPILER} is "
                         "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}; choose another with CXX=...")
   endif()
 endforeach()

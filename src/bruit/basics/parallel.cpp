@@ -7,17 +7,6 @@
 #include <vector>
 
 namespace bruit::workbench {
-namespace {
-
-// Stands in for std::jthread, which libc++ lacks before version 20.
-struct JoinedThreads {
-  ~JoinedThreads() {
-    for (std::thread& thread : all) thread.join();
-  }
-  std::vector<std::thread> all;
-};
-
-}  // namespace
 
 void for_each_index(std::uint64_t count, unsigned jobs,
                     const std::function<void(std::uint64_t)>& work,
@@ -44,9 +33,9 @@ void for_each_index(std::uint64_t count, unsigned jobs,
     }
   };
   {
-    JoinedThreads threads;
+    std::vector<std::jthread> threads;
     const std::uint64_t wanted = std::min<std::uint64_t>(jobs, count);
-    for (std::uint64_t i = 1; i < wanted; ++i) threads.all.emplace_back(take_turns);
+    for (std::uint64_t i = 1; i < wanted; ++i) threads.emplace_back(take_turns);
     take_turns();
   }
   if (failure) std::rethrow_exception(failure);

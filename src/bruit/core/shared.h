@@ -24,11 +24,8 @@ class Shared {
     if (block_ != nullptr) ++block_->references;
   }
   Shared(Shared&& other) noexcept : block_(std::exchange(other.block_, nullptr)) {}
-  // Not by value: in a template, clang 16 does not destroy the parameter of `shared = {}`.
-  Shared& operator=(const Shared& other) noexcept { return *this = Shared(other); }
-  Shared& operator=(Shared&& other) noexcept {
-    Shared former(std::move(other));
-    std::swap(block_, former.block_);
+  Shared& operator=(Shared other) noexcept {
+    std::swap(block_, other.block_);
     return *this;
   }
   ~Shared() {

@@ -10,7 +10,6 @@
 #include <system_error>
 #include <vector>
 
-#include "bruit/core/read_double.h"
 #include "bruit/maelstrom/numbers/decimal.h"
 #include "bruit/maelstrom/numbers/long_exponents.h"
 
@@ -84,7 +83,7 @@ class Builder {
   }
   bool on_double(double, json::string_view text, boost::system::error_code& error) {
     double nearest = 0;
-    const auto [end, problem] = core::read_double(text.data(), text.data() + text.size(), nearest);
+    const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), nearest);
     const bool is_integer = text.find_first_of(".eE") == json::string_view::npos;
     if (problem == std::errc{} && !is_integer && is_value_of(nearest, text)) {
       stack_.push_double(nearest);

@@ -213,9 +213,7 @@ class Reader {
   template <typename T>
   void read(const json::value& value, std::optional<T>& optional) const {
     if (value.is_null()) return;
-    T field{};  // not emplace(): clang 16 does not see default member initialisers of a nested T
-    read(value, field);
-    optional = field;
+    read(value, optional.emplace());
   }
   template <core::Described T>
   void read(const json::value& value, T& part) const {

@@ -11,8 +11,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "bruit/core/read_double.h"
-
 namespace bruit::workbench {
 namespace {
 
@@ -93,7 +91,7 @@ Edn::Edn(float value) : Edn(static_cast<double>(value)) {
   const auto [end, error] = std::to_chars(text.data(), text.data() + text.size(), value);
   if (error != std::errc()) return;
   double shortest = 0;
-  core::read_double(text.data(), end, shortest);
+  std::from_chars(text.data(), end, shortest);
   data_ = shortest;
 }
 

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <string>
 
-#include "bruit/core/read_double.h"
 #include "bruit/text/read_number.h"
 
 namespace bruit::workbench {
@@ -61,7 +60,7 @@ std::optional<Edn> parse_edn_number(std::string_view token) {
   if (end != rest.size()) return std::nullopt;
   double value = 0;
   const char* const last = signed_digits.data() + signed_digits.size();
-  if (core::read_double(signed_digits.data(), last, value).ec != std::errc()) {
+  if (std::from_chars(signed_digits.data(), last, value).ec != std::errc()) {
     return std::nullopt;
   }
   return Edn(value);

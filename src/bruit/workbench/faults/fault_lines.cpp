@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "bruit/core/duration.h"
-#include "bruit/core/read_double.h"
 #include "bruit/text/read_number.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario_text.h"

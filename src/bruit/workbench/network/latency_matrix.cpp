@@ -10,7 +10,7 @@
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/plain_text.h"
 #include "bruit/core/duration.h"
-#include "bruit/core/read_double.h"
+#include "bruit/text/read_number.h"
 #include "bruit/text/typed_text.h"
 #include "bruit/workbench/network/latency_table.h"
 
@@ -40,10 +40,8 @@ bool may_group_thousands(std::string_view text, char separator) {
 // Rewrites a number in scientific notation, such as "7.55E+01", and leaves other text unchanged.
 std::string without_exponent(std::string text) {
   if (text.find_first_of("eE") == std::string::npos) return text;
-  double number = 0;
-  const char* const end = text.data() + text.size();
-  const auto [rest, error] = core::read_double(text.data(), end, number);
-  return error == std::errc{} && rest == end ? fmt::format("{:.6f}", number) : text;
+  const auto number = read_number<double>(text);
+  return number ? fmt::format("{:.6f}", *number) : text;
 }
 
 // A region's name has no blanks, so that to_text() can be read back.

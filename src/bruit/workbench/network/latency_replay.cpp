@@ -11,7 +11,7 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/plain_text.h"
-#include "bruit/core/read_double.h"
+#include "bruit/text/read_number.h"
 #include "bruit/text/typed_text.h"
 
 namespace bruit::workbench {
@@ -85,12 +85,8 @@ class ReplayParser {
     using Milliseconds = std::chrono::duration<double, std::milli>;
     std::string text = cell(cells, name);
     if (delimiter_ != ',') std::replace(text.begin(), text.end(), ',', '.');
-    double number = 0;
-    const char* const end = text.data() + text.size();
-    const auto [rest, error] = core::read_double(text.data(), end, number);
-    const Milliseconds value(number);
-    if (error != std::errc{} || rest != end || !std::isfinite(number) || value < min ||
-        value > max) {
+    const Milliseconds value(read_number<double>(text).value_or(NAN));
+    if (!std::isfinite(value.count()) || value < min || value > max) {
       throw std::invalid_argument(
           fmt::format("{} is \"{}\"; expected milliseconds from {:.0f} to {:.0f}", name,
                       excerpt(text), Milliseconds(min).count(), Milliseconds(max).count()));
