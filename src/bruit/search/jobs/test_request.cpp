@@ -1,5 +1,6 @@
 #include "bruit/search/jobs/test_request.h"
 
+#include <boost/pfr/tuple_size.hpp>
 #include <exception>
 #include <stdexcept>
 #include <utility>
@@ -10,6 +11,8 @@
 
 namespace bruit::workbench {
 namespace {
+
+static_assert(boost::pfr::tuple_size_v<TestRequest> == 8, "list the new field below");
 
 void each_field_of_request(Of<TestRequest> auto& value, auto& field) {
   field("options", value.options);

@@ -25,8 +25,9 @@ struct SyncRecord {
 
 // A call that changes the contents, the length or the name of a file.
 struct ChangeRecord {
-  // In the order of sandbox::DiskChange::Loss. The later, the likelier a crash then loses data.
-  enum class Loss : std::uint8_t { none, name, overwrite, truncation };
+  // record.json stores these numbers, so they never change. sandbox::DiskChange::Loss has the same.
+  // The higher the number, the likelier a crash then loses data.
+  enum class Loss : std::uint8_t { none = 0, name = 1, overwrite = 2, truncation = 3 };
 
   std::uint32_t node = 0;
   core::Duration at{};  // Computing takes no time, so several calls of a node can share it.

@@ -1,5 +1,6 @@
 // The fields of the options of a test, for json_fields.h. The lists omit the fields that are
-// pointers. A new field must be listed here, or the tests of a search do not get it.
+// pointers. A new field must be listed here, or the tests of a search do not get it. A test counts
+// the fields.
 #pragma once
 
 #include "bruit/workbench/options/application.h"

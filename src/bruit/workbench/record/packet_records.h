@@ -18,8 +18,16 @@ namespace bruit::workbench {
 inline constexpr std::size_t recorded_packets_max = 500'000;
 
 struct PacketRecord {
-  // In the order of sandbox::WirePacket::Kind.
-  enum class Kind : std::uint8_t { connect, accept, data, close, reset, datagram, refusal };
+  // record.json stores these numbers, so they never change. sandbox::WirePacket::Kind has the same.
+  enum class Kind : std::uint8_t {
+    connect = 0,
+    accept = 1,
+    data = 2,
+    close = 3,
+    reset = 4,
+    datagram = 5,
+    refusal = 6
+  };
 
   core::Duration at{};  // when it arrived or was lost
   std::uint32_t from = 0;
@@ -94,8 +102,8 @@ struct LoadRequest {
 // What the faults of segments have met, and what they could meet.
 struct SegmentObservations {
   struct Race {
-    // Why an overlap with the load's next request shows nothing.
-    enum class Flaw : std::uint8_t { none, other_request, no_reply, deadline };
+    // Why an overlap with the load's next request shows nothing. record.json stores these numbers.
+    enum class Flaw : std::uint8_t { none = 0, other_request = 1, no_reply = 2, deadline = 3 };
 
     LoadRequest original;
     LoadRequest other{};

@@ -16,12 +16,12 @@
 
 namespace bruit::workbench {
 
-// In the order in which findings are shown.
+// record.json stores these numbers, so they never change. Findings are shown in this order.
 enum class Severity : std::uint8_t {
-  violation,  // the run is invalid
-  doubt,      // the run is inconclusive, unless it has a violation
-  warning,
-  note,
+  violation = 0,  // the run is invalid
+  doubt = 1,      // the run is inconclusive, unless it has a violation
+  warning = 2,
+  note = 3,
 };
 
 // The kinds of findings that code refers to. Anomalies of transactions and logs, and the kinds of
