@@ -146,10 +146,12 @@ TestOptions options_of(const HuntCase& test) {
   options.load.workload = test.workload;
   options.load.nodes = numbered_nodes(test.nodes);
   options.load.concurrency = test.clients;
-  options.load.rate = test.rate;
   options.load.time_limit = test.time_limit;
   options.environment.latency = test.latency;
-  options.load.key_count = test.keys;
+  if (!test.scenario.operations) {
+    options.load.rate = test.rate;
+    options.load.key_count = test.keys;
+  }
   options.load.recovery = test.recovery;
   options.seed = test.seed;
   options.load.warm_up = test.warm_up;
@@ -185,16 +187,16 @@ std::vector<std::string> flags_of(const HuntCase& test) {
                                  "--concurrency",
                                  std::to_string(test.clients),
                                  "--time-limit",
-                                 fmt::format("{:g}", seconds_of(test.time_limit)),
+                                 fmt::to_string(seconds_of(test.time_limit)),
                                  "--seed",
                                  std::to_string(test.seed)};
   if (!test.scenario.operations)
-    flags.insert(flags.end(), {"--rate", fmt::format("{:g}", test.rate)});
+    flags.insert(flags.end(), {"--rate", fmt::to_string(test.rate)});
   if (test.recovery != quiet_period) {
-    flags.insert(flags.end(), {"--recovery", fmt::format("{:g}", seconds_of(test.recovery))});
+    flags.insert(flags.end(), {"--recovery", fmt::to_string(seconds_of(test.recovery))});
   }
   if (test.latency > Duration::zero()) {
-    flags.insert(flags.end(), {"--latency", fmt::format("{:g}", seconds_of(test.latency) * 1000)});
+    flags.insert(flags.end(), {"--latency", fmt::to_string(milliseconds_of(test.latency))});
   }
   if (!test.scenario.operations && test.keys != LoadOptions().key_count) {
     flags.insert(flags.end(), {"--key-count", std::to_string(test.keys)});

@@ -144,7 +144,7 @@ TestOptions options_of(const HuntCase& test);
 bool has_keys(Workload workload);
 
 // Its flags of `bruit test`, for users and for findings. They omit the program, --schedule and
-// --store. The inverse is in findings/case_flags.h.
+// --store. They give options_of(test) to the nanosecond. The inverse is in findings/case_flags.h.
 std::vector<std::string> flags_of(const HuntCase& test);
 // Its faults and operations, as a file for --schedule has them.
 std::string schedule_of(const HuntCase& test);

@@ -9,7 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/sandbox/sandbox.h"
+#include "bruit/sandbox/virtual_disk.h"
+#include "bruit/sandbox/virtual_network.h"
 #include "bruit/workbench/record/option_fields.h"
 #include "bruit/workbench/record/test_record.h"
 

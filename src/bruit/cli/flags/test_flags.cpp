@@ -40,7 +40,7 @@ constexpr std::uint32_t most_keys = 50;  // the first of more would never be dra
 constexpr const char* default_concurrency = "1n";
 
 Duration from_seconds(double seconds) {
-  return std::chrono::duration_cast<Duration>(std::chrono::duration<double>(seconds));
+  return std::chrono::round<Duration>(std::chrono::duration<double>(seconds));
 }
 
 // "10" workers, or "4n" for four per node.

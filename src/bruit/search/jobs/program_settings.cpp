@@ -1,12 +1,6 @@
 #include "bruit/search/jobs/program_settings.h"
 
-#include <fmt/format.h>
-
-#include <chrono>
-#include <cstdlib>
 #include <utility>
-
-#include "bruit/basics/figures.h"
 
 namespace bruit::workbench {
 namespace {
@@ -44,31 +38,6 @@ HuntCase with_policy_of(const ProgramSettings& settings, HuntCase test) {
   return test;
 }
 
-double with_six_digits(double number) {
-  return std::strtod(fmt::format("{:g}", number).c_str(), nullptr);
-}
-
-Duration truncated_seconds(double count) {
-  return std::chrono::duration_cast<Duration>(std::chrono::duration<double>(count));
-}
-
-// The command must repeat the test to the nanosecond. But flags_of() prints some numbers with six
-// digits, and omits those that listed operations do not need. `bruit test` also reads these times
-// as floating-point seconds, and so may lose a nanosecond. The test therefore gets the same
-// numbers.
-void match_command(const HuntCase& test, TestOptions& options) {
-  constexpr double per_second = 1000;
-  LoadOptions& load = options.load;
-  load.rate = test.scenario.operations ? LoadOptions().rate : with_six_digits(load.rate);
-  if (test.scenario.operations) load.key_count = LoadOptions().key_count;
-  load.time_limit = truncated_seconds(with_six_digits(seconds_of(load.time_limit)));
-  load.recovery = truncated_seconds(with_six_digits(seconds_of(load.recovery)));
-  load.warm_up = truncated_seconds(seconds_of(load.warm_up));
-  if (auto& timeout = load.request_timeout) timeout = truncated_seconds(seconds_of(*timeout));
-  Duration& latency = options.environment.latency;
-  latency = truncated_seconds(with_six_digits(seconds_of(latency) * per_second) / per_second);
-}
-
 // The file of an application has the rest.
 TestOptions own_options_of(const HuntCase& test) {
   if (test.is_of_application()) {
@@ -78,7 +47,6 @@ TestOptions own_options_of(const HuntCase& test) {
   }
   TestOptions options = options_of(test);
   options.faults.scenario = nullptr;
-  match_command(test, options);
   return options;
 }
 
