@@ -126,9 +126,10 @@ TEST(Planning, AnApplicationGetsTheFaultsOfSocketsUnlessItsKindsAreNamed) {
               testing::IsSupersetOf({FaultKind::kill, FaultKind::stop, FaultKind::race}));
   EXPECT_THAT(settings_of(request, planned(request)).fails_on, ElementsAre("clean-exit"));
   request.kinds = named(FaultKind::kill);
+  request.kind_words = {"kill"};
   EXPECT_THAT(planned(request).faults, ElementsAre(FaultKind::kill));
   EXPECT_TRUE(planned(request).are_faults_requested);
-  request.are_kinds_from_file = true;
+  request.kind_words.clear();
   EXPECT_FALSE(planned(request).are_faults_requested);
   request.kinds->front().is_all = true;
   EXPECT_THAT(planned(request).faults, Contains(FaultKind::late));
@@ -144,8 +145,9 @@ TEST(Planning, ACommandHasOnlyCrashesAndDiskFaults) {
   request.skips_initial_sync = true;
   EXPECT_THAT(refusal(request), StartsWith("--no-initial-sync: "));
   request.kinds = named(FaultKind::pause);
+  request.kind_words = {"pause"};
   EXPECT_THAT(refusal(request), StartsWith("--kinds: an application without services"));
-  request.are_kinds_from_file = true;
+  request.kind_words.clear();
   EXPECT_THAT(refusal(request), StartsWith("`kinds`: "));
 }
 

@@ -1,7 +1,6 @@
 #include "bruit/cli/hunt/hunt_setup.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -29,7 +28,6 @@
 #include "bruit/cli/output/status_line.h"
 #include "bruit/platform/wait_state.h"
 #include "bruit/sandbox/sandbox.h"
-#include "bruit/search/findings/case_flags.h"
 #include "bruit/search/jobs/process_jobs.h"
 #include "bruit/search/jobs/strategy_jobs.h"
 #include "bruit/search/planning/planning.h"
@@ -113,7 +111,7 @@ HuntSetup::HuntSetup(CLI::App& command)
                   "occasional test in real time runs beside them. Default: ten per core, or one "
                   "per core with --strategy")
       ->check(whole_number(1, hunt_jobs_max));
-  command.add_option("--kinds,--faults", kinds_, hunted_faults_help())
+  command.add_option("--kinds,--faults", request_.kind_words, hunted_faults_help())
       ->delimiter(',')
       ->type_name("KINDS:" + hunted_faults_choices());
   command
@@ -191,9 +189,6 @@ void HuntSetup::read_subject() {
     if (request_.program.empty() && !request_.sandbox.has_server() && !request_.arguments.empty()) {
       refuse_argument(*app_, request_.arguments.front());
     }
-    // The finding must record the default of another name, which its replay may not have.
-    if (!request_.program.empty() && !request_.complete)
-      app_->get_option("--no-complete")->add_result("true");
     if (request_.complete && !request_.consistency_models.empty())
       expect_models_with_rules(request_.consistency_models);
     if (names_other) return;
@@ -213,15 +208,10 @@ void HuntSetup::read_subject() {
   if (date()) return;
   // All tests get one date, and so does the finding.
   request_.sandbox.date = request_.application->date.value_or(workbench::next_whole_hour());
-  app_->get_option("--date")->add_result(workbench::format_date(*date()));
 }
 
-// A finding and a part record the option's results, and so need no file.
 void HuntSetup::ignore_too(const std::set<std::string>& identities) {
-  ignored_.words.insert(ignored_.words.end(), identities.begin(), identities.end());
-  CLI::Option* const option = app_->get_option("--ignore");
-  option->clear();
-  option->add_result(fmt::to_string(fmt::join(ignored_.words, ",")));
+  ignored_.words.append_range(identities);
 }
 
 SavedFinding::Subject HuntSetup::subject() const {
@@ -246,17 +236,6 @@ std::string HuntSetup::program_hash() const {
   if (hunts_strategy()) return hash_of_program(subject_words());
   return hash_of_program(workbench::Program(request_.program, request_.arguments),
                          request_.sandbox.server);
-}
-
-std::vector<std::string> HuntSetup::search_words() const {
-  std::vector<std::string> words;
-  for (const workbench::SearchFlag& flag : workbench::search_flags) {
-    for (std::string& word : words_of(*app_->get_option(std::string(flag.name)))) {
-      std::erase_if(word, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
-      words.push_back(std::move(word));
-    }
-  }
-  return words;
 }
 
 // A finding calls a test `usual` only if it skips waiting, which a test of a strategy always does.
@@ -388,8 +367,9 @@ void HuntSetup::complete_request() {
   using Time = workbench::SearchRequest::Time;
   request_.seed = seed_ ? *seed_ : std::random_device{}() % random_seeds;
   if (app_->count("--workload") > 0) request_.workload = workbench::parse_workload(workload_);
-  request_.are_kinds_from_file = kinds_.empty() && request_.application;
-  const auto& words = request_.are_kinds_from_file ? request_.application->kinds : kinds_;
+  request_.ignored = ignored_.words;
+  const auto& words =
+      request_.are_kinds_from_file() ? request_.application->kinds : request_.kind_words;
   if (!words.empty()) request_.kinds = parse_hunted_faults(words);
   if (real_time_) request_.time = Time::real_time;
   if (skip_waiting_) request_.time = Time::skip_waiting;

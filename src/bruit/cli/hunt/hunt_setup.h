@@ -18,6 +18,7 @@
 #include "bruit/cli/hunt/ignore_flag.h"
 #include "bruit/cli/output/search/hunt_report.h"
 #include "bruit/search/findings/saved_finding.h"
+#include "bruit/search/findings/search_flags.h"
 #include "bruit/search/hunt.h"
 #include "bruit/search/jobs/program_settings.h"
 #include "bruit/search/planning/search_request.h"
@@ -65,8 +66,7 @@ class HuntSetup {
   workbench::SavedFinding::Subject subject() const;
   std::string subject_name() const;  // the program or the strategy
   std::vector<std::string> subject_words() const;
-  // Those of `search_flags` that were given, with their values.
-  std::vector<std::string> search_words() const;
+  std::vector<std::string> search_words() const { return search_words_of(request_); }
   std::string program_hash() const;
   workbench::SavedFinding finding_of(const workbench::HuntFind& find,
                                      const workbench::HuntPlan& plan,
@@ -85,7 +85,6 @@ class HuntSetup {
   std::string application_file_;
   HuntBounds bounds_;
   unsigned jobs_;
-  std::vector<std::string> kinds_;
   std::optional<std::uint64_t> seed_;
   bool real_time_ = false;
   bool skip_waiting_ = false;
@@ -95,9 +94,8 @@ class HuntSetup {
   bool starts_cold_ = false;
 };
 
-// The words that name what is tested, as they were typed: the flags of a strategy, --app, or
-// --server,
-// --bin and the program's arguments. They must come last in a command.
+// The words that name what is tested, as they were typed: the flags of a strategy, or --app, or the
+// server, the program and its arguments. They must come last in a command.
 std::vector<std::string> words_of_subject(const CLI::App& command, const CLI::App& strategy_flags,
                                           std::span<const std::string> arguments);
 

@@ -48,15 +48,16 @@ void HuntShard::choose(HuntSetup& setup, workbench::HuntPlan& plan) {
 
 void HuntShard::begin(const HuntSetup& setup) {
   if (!is_wanted()) return;
-  constexpr std::array<std::string_view, 7> omitted{
-      "--shard", "--json", "--junit", "--server", "--app", "--shared-files", "--bin"};
+  constexpr std::array<std::string_view, 8> omitted{
+      "--shard", "--json", "--junit", "--server", "--app", "--shared-files", "--bin", "--ignore"};
+  part_.flags = part_.search = setup.search_words();
   for (const CLI::Option* option : command_.get_options()) {
-    if (option->get_positional() || std::ranges::count(omitted, option->get_name()) > 0) continue;
-    for (std::string& word : words_of(*option)) part_.flags.push_back(std::move(word));
+    const std::string name = option->get_name();
+    if (option->get_positional() || std::ranges::contains(omitted, name)) continue;
+    if (!std::ranges::contains(part_.search, name)) part_.flags.append_range(words_of(*option));
   }
   part_.subject = setup.subject_words();
   part_.version = build_name();
-  part_.search = setup.search_words();
   part_.program = setup.program_hash();
   if (!folder_.empty()) make_output_folder("--parts", folder_);
   write();

@@ -13,8 +13,8 @@ struct Ignored {
   std::set<std::string> older_findings;  // the files that lack this release's identities
 };
 
-// `ignored` outlives `command`. The option's results have the identities instead of the files, so a
-// finding or a part that records them needs no file.
+// `ignored` outlives `command`. Its words have the identities instead of the files, so a finding or
+// a part that records them needs no file.
 void add_ignore_option(CLI::App& command, Ignored& ignored);
 
 }  // namespace bruit::cli

@@ -27,27 +27,6 @@ constexpr double recorded_rate_max = 1e6;
 constexpr std::chrono::seconds recorded_time_max(10'000'000);
 constexpr std::chrono::hours recorded_latency_max(1);
 
-[[noreturn]] void refuse_flag(std::string_view word) {
-  if (word.size() > 2 && word[0] == '-' && word[1] != '-') {
-    throw std::invalid_argument(fmt::format(
-        "\"{}\" needs two dashes. An editor may have replaced them with one", excerpt(word)));
-  }
-  throw std::invalid_argument(fmt::format(
-      "a finding cannot have \"{}\" here. The program, the server and their arguments belong on "
-      "the command line of `bruit replay`",
-      excerpt(word)));
-}
-
-// Removes the value of `flag` from the front of `rest`.
-const std::string& take_value(const std::string& flag, std::span<const std::string>& rest) {
-  if (rest.empty() || rest.front().empty() || rest.front().starts_with('-')) {
-    throw std::invalid_argument(flag + " has no value. If the line was wrapped, join it again");
-  }
-  const std::string& value = rest.front();
-  rest = rest.subspan(1);
-  return value;
-}
-
 double parse_real(const std::string& text, double most) {
   char* end = nullptr;
   const double value = std::strtod(text.c_str(), &end);
@@ -210,6 +189,26 @@ class CaseFlagParser {
 
 }  // namespace
 
+void refuse_flag(std::string_view word) {
+  if (word.size() > 2 && word[0] == '-' && word[1] != '-') {
+    throw std::invalid_argument(fmt::format(
+        "\"{}\" needs two dashes. An editor may have replaced them with one", excerpt(word)));
+  }
+  throw std::invalid_argument(fmt::format(
+      "a finding cannot have \"{}\" here. The program, the server and their arguments belong on "
+      "the command line of `bruit replay`",
+      excerpt(word)));
+}
+
+const std::string& take_value(const std::string& flag, std::span<const std::string>& rest) {
+  if (rest.empty() || rest.front().empty() || rest.front().starts_with('-')) {
+    throw std::invalid_argument(flag + " has no value. If the line was wrapped, join it again");
+  }
+  const std::string& value = rest.front();
+  rest = rest.subspan(1);
+  return value;
+}
+
 std::uint64_t parse_count(std::string_view text, std::uint64_t least, std::uint64_t most) {
   const auto count = read_number<std::uint64_t>(text);
   if (!count || *count < least || *count > most) {
@@ -235,23 +234,6 @@ std::vector<std::string> split_flags(std::string_view line) {
     }
     words.emplace_back(word);
     at = line.find_first_not_of(blanks, end);
-  }
-  return words;
-}
-
-void check_search_flags(std::span<const std::string> words) {
-  while (!words.empty()) {
-    const std::string flag = words.front() == "-w" ? "--workload" : words.front();
-    words = words.subspan(1);
-    const auto known = std::ranges::find(search_flags, flag, &SearchFlag::name);
-    if (known == search_flags.end()) refuse_flag(flag);
-    if (known->has_value) take_value(flag, words);
-  }
-}
-
-std::vector<std::string> without_date_flag(std::vector<std::string> words) {
-  for (auto flag = words.begin(); (flag = std::find(flag, words.end(), "--date")) != words.end();) {
-    flag = words.erase(flag, flag + std::min<std::ptrdiff_t>(2, words.end() - flag));
   }
   return words;
 }

@@ -16,8 +16,8 @@
 #include "bruit/basics/plain_text.h"
 #include "bruit/basics/random.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/search/findings/case_flags.h"
 #include "bruit/search/findings/saved_finding.h"
+#include "bruit/search/findings/search_flags.h"
 #include "bruit/workbench/faults/schedule_words.h"
 #include "bruit/workbench/options/date.h"
 

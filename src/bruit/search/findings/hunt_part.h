@@ -27,7 +27,7 @@ struct HuntPart {
   // All parts of one search agree in these four, and in the number of shards.
   std::string version{};              // of bruit
   std::uint64_t seed = 0;             // as it was given
-  std::vector<std::string> search{};  // `search_flags` with their values
+  std::vector<std::string> search{};  // as search_words_of() gives them
   std::string program{};              // its hash
   // What the pilot of an application has read. Parts agree in the files that they both have.
   FileHashes files{};

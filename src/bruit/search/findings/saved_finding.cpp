@@ -17,6 +17,7 @@
 #include "bruit/core/duration.h"
 #include "bruit/search/findings/aim_words.h"
 #include "bruit/search/findings/case_flags.h"
+#include "bruit/search/findings/search_flags.h"
 #include "bruit/search/other_seeds.h"
 #include "bruit/text/typed_text.h"
 #include "bruit/workbench/faults/scenario_text.h"

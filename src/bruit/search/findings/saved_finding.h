@@ -35,7 +35,7 @@ struct SavedFinding {
   HuntCase test{};      // the shrunk one
   std::string trace{};  // the hash of its run; empty if that was not repeatable
 
-  std::vector<std::string> search{};  // `search_flags` with their values
+  std::vector<std::string> search{};  // as search_words_of() gives them
   std::uint64_t search_seed = 0;
   std::uint64_t found_after = 1;
   Duration time_scale = time_scale_min;

@@ -19,7 +19,7 @@ void keep_faults_of_command(const SearchRequest& request, std::vector<FaultKind>
     return std::ranges::none_of(word.kinds, can_strike_command);
   };
   if (request.kinds && std::ranges::any_of(*request.kinds, has_no_effect)) {
-    throw FlagError(request.are_kinds_from_file ? "`kinds`" : "--kinds",
+    throw FlagError(request.are_kinds_from_file() ? "`kinds`" : "--kinds",
                     "an application without services can have only kill, power-cut and disk");
   }
   std::erase_if(kinds, std::not_fn(can_strike_command));
@@ -54,7 +54,7 @@ HuntPlan plan_of_application(const SearchRequest& request) {
           .has_real_threads = false,
           .syncs_first = !request.skips_initial_sync,
           .has_directories = true,
-          .are_faults_requested = request.kinds && !request.are_kinds_from_file,
+          .are_faults_requested = request.kinds && !request.are_kinds_from_file(),
           .application = request.application};
 }
 

@@ -42,7 +42,7 @@ struct SearchRequest {
   std::optional<std::uint32_t> exact_nodes{};
   // The list is empty for `none`.
   std::optional<std::vector<NamedKinds>> kinds{};
-  bool are_kinds_from_file = false;  // of the application, instead of --kinds
+  std::vector<std::string> kind_words{};  // of --kinds
   bool skips_initial_sync = false;
   std::optional<std::uint64_t> event_limit{};
   Time time = Time::any;
@@ -56,7 +56,9 @@ struct SearchRequest {
   bool strict = false;
   bool complete = true;
   std::vector<std::string> fails_on{};
+  std::vector<std::string> ignored{};  // as SearchPolicy::ignored
 
+  bool are_kinds_from_file() const { return application && kind_words.empty(); }
   bool is_of_strategy() const { return program.empty() && !application; }
   bool allows_virtual_time() const {
     return !is_of_strategy() && (time == Time::any || time == Time::virtual_time);
