@@ -2,6 +2,7 @@
 
 import argparse
 import filecmp
+import re
 import shutil
 import sys
 from concurrent.futures import ThreadPoolExecutor, as_completed
@@ -62,12 +63,21 @@ def eslint_jobs(paths: list[str]) -> list[Job]:
                    for path in scripts]
 
 
+def assert_findings(paths: list[str]) -> str:
+    """Release builds define NDEBUG, so continuous integration would never evaluate an assert."""
+    return "\n".join(f"{path}:{number}: use BRUIT_CHECK of core/check.h instead of assert"
+                     for path in paths
+                     for number, line in enumerate((ROOT / path).read_text(errors="replace").splitlines(), 1)
+                     if re.search(r"\bassert *\(", line.split("//")[0]))
+
+
 def all_jobs(new: list[str], exempt: list[str]) -> list[Job]:
     def written_in(language: str) -> list[str]:
         return [path for path in new if sources.language(path) == language]
 
     return [
         *command_job([find("clang-format"), "--dry-run", "--Werror"], written_in("c++")),
+        partial(assert_findings, [path for path in written_in("c++") + exempt if not is_test(path)]),
         *command_job([find("shellcheck"), "--external-sources", "--source-path=SCRIPTDIR", "--format=gcc"],
                      written_in("shell")),
         *python_jobs(written_in("python")),

@@ -39,6 +39,7 @@ PLANTED = {
     "tests/macro.cpp": ("#include <gtest/gtest.h>\nTEST(Suite, Case) {\n  const std::string text;\n"
                         "  if (text.size() == 0) return;\n}\n", "readability-container-size-empty"),
     "src/complex.cpp": ("int f(int n) {\n" + "  if (n % 2 == 0) n /= 2;\n" * 26 + "  return n;\n}\n", "complexity"),
+    "src/asserts.cpp": ("#include <cassert>\nvoid positive(int n) { assert(n > 0); }\n", "BRUIT_CHECK"),
     "tools/quoting.sh": ("#!/bin/sh\necho $1\n", "SC2086"),
     "tools/shell-script": ("#!/usr/bin/env bash\necho $1\n", "SC2086"),
     "tests/unused_test.py": ("import os\n", "F401"),

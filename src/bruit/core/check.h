@@ -1,8 +1,8 @@
-// BRUIT_CHECK: an invariant of the core that stays on in release builds.
+// BRUIT_CHECK: an invariant that stays on in release builds. Lint refuses assert, which does not.
 //
-// A broken invariant means that the state can no longer be trusted; going on could lose a value, so
-// the process ends at once and says where. Inputs from outside never reach a check: shells refuse
-// them with a message before.
+// A broken invariant means that the state can no longer be trusted; going on could lose a value or
+// give a wrong verdict, so the process ends at once and says where. Inputs from outside never reach
+// a check: drivers refuse them with a message before.
 #pragma once
 
 namespace bruit::core {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "bruit/core/check.h"
 #include "bruit/core/prefetch.h"
 #include "bruit/mesh/member_clock.h"
 #include "bruit/mesh/stored_value.h"
@@ -46,8 +47,10 @@ TopicFeed::TopicFeed(const core::Feed& feed)
   index_new_items();
 }
 
-// The feed drops only items that a previous call has indexed.
 void TopicFeed::update(std::uint64_t readable_end) {
+  // The feed drops only items that a previous call has indexed.
+  BRUIT_CHECK(feed_.first() <= first_ + topic_of_.size());
+  BRUIT_CHECK(readable_end <= feed_.end());
   forget_dropped_items();
   index_new_items();
   readable_end_ = readable_end;
@@ -89,7 +92,9 @@ void TopicFeed::forget_dropped_items() {
       continue;
     }
     --space_lengths_[topic->second.space];
-    drops_.add(topic->first, topic->second.positions.pop());
+    const std::uint64_t oldest = topic->second.positions.pop();
+    BRUIT_CHECK(oldest == first_);
+    drops_.add(topic->first, oldest);
     if (!topic->second.positions.empty()) continue;
     if (names_) names_->erase(name_of(*topic));
     topics_.erase(topics_.find(topic->first));

@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include "bruit/core/check.h"
 #include "bruit/sandbox/linux/calls.h"
 #include "bruit/sandbox/linux/clones.h"
 #include "bruit/sandbox/linux/filter/call_filter.h"
@@ -51,6 +52,7 @@ constexpr Nanos cost_of_stop = std::chrono::microseconds(5);
 }  // namespace
 
 void Scheduler::run(Nanos now) {
+  BRUIT_CHECK(now >= machine_.now);
   machine_.spin_detector.note_virtual_time(now - machine_.now);
   machine_.now = now;
   Nanos& shown = machine_.clock.data().monotonic;
@@ -151,6 +153,7 @@ void Scheduler::take_turn(Thread& thread) {
 }
 
 void Scheduler::run_until_wait(Thread& thread) {
+  BRUIT_CHECK(!thread.has_ended);
   machine_.clock.data().reads_left = clock_reads_per_turn;
   thread.turn = {.calls_max = calls_per_turn};
   // No shell executes the first program of an image.
@@ -314,6 +317,11 @@ void Scheduler::note_output(Thread& thread) {
 }
 
 void Scheduler::note_rest() {
+  // A thread that missed its timeout would look like a program that hangs.
+  const auto is_overdue = [&](const Thread& thread) {
+    return !thread.has_ended && !thread.pipe_wait && wake_time(machine_, thread) <= machine_.now;
+  };
+  BRUIT_CHECK(machine_.has_ended() || std::ranges::none_of(machine_.threads, is_overdue));
   const std::uint64_t size = machine_.streams->drained_stdout_size();
   if (std::exchange(seen_output_, size) != size) machine_.spin_detector.note_output();
   if (std::ranges::any_of(machine_.threads, &Thread::is_computing)) return;

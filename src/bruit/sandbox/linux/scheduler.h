@@ -1,4 +1,9 @@
 // Scheduler: runs the threads of a sandbox, one at a time, each until it waits.
+//
+// Virtual time stands still while a thread runs. Each round gives a turn to every thread that can
+// run, in an order that only the seed decides, and the rounds go on until no thread can. A thread
+// that computes or polls without end would stop the clock, so turns and rounds have limits, after
+// which the threads pause.
 #pragma once
 
 #include <cstdint>

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "bruit/agent/server/session.h"
+#include "bruit/core/check.h"
 
 namespace bruit::agent {
 namespace {
@@ -31,11 +32,13 @@ void RequestOrder::Wait::measure_hold(TurnClock::time_point now) {
 
 void RequestOrder::Wait::note_input(std::uint64_t offset) {
   if (has_backlog_ || inputs_.size() == timed_inputs_max) return;
+  BRUIT_CHECK(inputs_.empty() || inputs_.back().offset <= offset);
   inputs_.push_back({offset, history_->take_arrival()});
 }
 
 void RequestOrder::Wait::begin_request(std::uint64_t offset) {
   for (; !inputs_.empty() && inputs_.front().offset <= offset; inputs_.pop_front()) {
+    BRUIT_CHECK(inputs_.front().arrival > arrival_);
     arrival_ = inputs_.front().arrival;
   }
 }

@@ -5,6 +5,8 @@
 #include <ranges>
 #include <vector>
 
+#include "bruit/core/check.h"
+
 namespace bruit::agent {
 namespace {
 
@@ -14,7 +16,9 @@ constexpr std::size_t recent_writes_max = std::size_t{1} << 16;
 }  // namespace
 
 void WriteHistory::release(Arrival arrival) {
-  waits_.erase(waits_.find(arrival));
+  const auto wait = waits_.find(arrival);
+  BRUIT_CHECK(wait != waits_.end());
+  waits_.erase(wait);
   if (waits_.empty()) recent_.clear();
   if (!indexed_.empty() && indexed_until_ <= oldest_wait()) indexed_ = decltype(indexed_)();
 }
@@ -26,6 +30,7 @@ Arrival WriteHistory::oldest_wait() const {
 }
 
 void WriteHistory::add(KeyHash key, Arrival arrival) {
+  BRUIT_CHECK(arrival <= next_arrival_);
   const mesh::Space database = database_of(key);
   latest_changes_[database] = std::max(latest_changes_[database], arrival);
   if (key == every_key(database)) {
@@ -56,6 +61,7 @@ void WriteHistory::make_room() {
   const Arrival oldest = oldest_wait();
   boost::unordered::erase_if(indexed_,
                              [oldest](const auto& entry) { return entry.second <= oldest; });
+  BRUIT_CHECK(indexed_.size() <= keys_max_ && lost_until_ <= indexed_until_);
 }
 
 Arrival WriteHistory::latest_write(KeyHash key) {

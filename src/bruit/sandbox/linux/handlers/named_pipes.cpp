@@ -6,9 +6,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
 #include <cerrno>
 
+#include "bruit/core/check.h"
 #include "bruit/platform/processes.h"
 #include "bruit/sandbox/linux/calls.h"
 #include "bruit/sandbox/linux/handlers/guest_paths.h"
@@ -146,7 +146,7 @@ std::optional<Next> open_named_pipe(Machine& machine, Thread& thread) {
 }
 
 bool end_pipe_wait(Machine& machine, Thread& thread, bool is_interrupted) {
-  assert(thread.pipe_wait && thread.wait == Wait::change);
+  BRUIT_CHECK(thread.pipe_wait && thread.wait == Wait::change);
   if (has_partner(machine, thread, *thread.pipe_wait)) {
     finish_pipe_open(thread, *thread.pipe_wait);
   } else if (is_interrupted) {

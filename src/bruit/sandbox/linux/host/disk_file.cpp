@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "bruit/core/check.h"
 #include "bruit/sandbox/linux/throw_error.h"
 
 namespace bruit::sandbox {
@@ -332,6 +333,7 @@ void DiskFile::copy_mapped_pages(off_t length) {
 }
 
 std::string DiskFile::durable_page(off_t offset) const {
+  BRUIT_CHECK(offset == page_start(offset));
   std::string bytes;
   if (const auto page = saved_.find(offset); page != saved_.end()) {
     bytes = page->second.bytes;
@@ -410,15 +412,18 @@ void DiskFile::restore_page(off_t offset, const Tear& tear, const Descriptor& ou
 // that change is lost.
 std::optional<DiskLoss> DiskFile::cut_power(const std::string& path, const PowerCut& cut,
                                             Time now) {
+  BRUIT_CHECK(0 <= zeros_from_ && zeros_from_ <= durable_length_);
   if (!has_lost_length_ && std::ranges::count(cut.spared, path) > 0) return std::nullopt;
   const Tear tear(has_lost_length_ ? std::nullopt : cut.tear, path);
   Damage damage{.length_before = length()};
   damage.length = tear.length(durable_length_, earlier_lengths_, damage.length_before);
+  BRUIT_CHECK(damage.length >= durable_length_);
   const std::vector<off_t> pages = suspect_pages({});
   if (pages.empty() && damage.length == damage.length_before) return std::nullopt;
   const Descriptor output = reopen_file(descriptor_, O_WRONLY);
   if (damage.length != damage.length_before) set_file_length(output, damage.length);
   for (const off_t offset : pages) restore_page(offset, tear, output, damage);
+  BRUIT_CHECK(length() == damage.length);
   const std::string lost = damage.describe();
   // Without a write, the loss of the change of length has explained everything.
   if (lost.empty() || (!written_at_ && !dropped_write_at_)) return std::nullopt;

@@ -2,8 +2,7 @@
 
 #include <arpa/inet.h>
 
-#include <cassert>
-
+#include "bruit/core/check.h"
 #include "bruit/sandbox/linux/network/bytes.h"
 
 namespace bruit::sandbox {
@@ -16,7 +15,7 @@ constexpr std::string_view mapped_prefix("\0\0\0\0\0\0\0\0\0\0\xff\xff", 12);
 }  // namespace
 
 in6_addr ipv6_of(SocketAddress address) {
-  assert(!is_foreign_ipv6(address));
+  BRUIT_CHECK(!is_foreign_ipv6(address));
   const std::string prefix(address.is_ipv6 ? zero_prefix : mapped_prefix);
   return value_of<in6_addr>(prefix + bytes_of(htonl(address.ip)));
 }
@@ -30,12 +29,12 @@ SocketAddress address_of(const in6_addr& ip, std::uint16_t port) {
 }
 
 std::string ip_bytes(SocketAddress address, bool for_ipv6) {
-  assert(for_ipv6 || !address.is_ipv6);
+  BRUIT_CHECK(for_ipv6 || !address.is_ipv6);
   return for_ipv6 ? bytes_of(ipv6_of(address)) : bytes_of(htonl(address.ip));
 }
 
 std::string address_bytes(SocketAddress address, bool for_ipv6) {
-  assert(for_ipv6 || !address.is_ipv6);
+  BRUIT_CHECK(for_ipv6 || !address.is_ipv6);
   if (for_ipv6)
     return bytes_of(sockaddr_in6{AF_INET6, htons(address.port), 0, ipv6_of(address), 0});
   return bytes_of(sockaddr_in{AF_INET, htons(address.port), {htonl(address.ip)}, {}});

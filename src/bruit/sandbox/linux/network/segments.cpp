@@ -1,10 +1,10 @@
 // What the caller of the network does to single segments, and its own client.
 #include <algorithm>
-#include <cassert>
 #include <cerrno>
 #include <chrono>
 #include <utility>
 
+#include "bruit/core/check.h"
 #include "bruit/sandbox/linux/network/network.h"
 
 namespace bruit::sandbox {
@@ -45,7 +45,7 @@ void Network::follow_plan(Socket& sender, Segment segment) {
   const std::string bytes = std::exchange(segment.bytes, {});
   for (std::size_t part = 0, begin = 0; part <= plan.cuts.size(); ++part) {
     const std::size_t end = part < plan.cuts.size() ? plan.cuts[part] : bytes.size();
-    assert(begin < end && end <= bytes.size());
+    BRUIT_CHECK(begin < end && end <= bytes.size());
     if (!outbox.empty()) segment.due = std::max(segment.due, outbox.back().due + gap_between_parts);
     outbox.push_back(segment);
     outbox.back().bytes = bytes.substr(begin, end - begin);

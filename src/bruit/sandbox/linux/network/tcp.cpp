@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <chrono>
 
+#include "bruit/core/check.h"
 #include "bruit/sandbox/linux/network/network.h"
 
 namespace bruit::sandbox {
@@ -160,6 +161,7 @@ void Network::pump(Socket& sender) {
 void Network::retransmit(Socket& sender) {
   Connection& connection = sender.connection;
   Segment& segment = connection.outbox.front();
+  BRUIT_CHECK(segment.due <= now_);
   report(sender, segment, true);
   // retry() repeats a request to connect, and whatever has caused a refusal.
   if (sender.state != Socket::State::open) return connection.outbox.pop_front();
@@ -275,6 +277,7 @@ void Network::arrive(Socket& sender, Segment segment) {
     refuse(sender);
     return fail(*receiver, ECONNRESET);
   }
+  BRUIT_CHECK(segment.bytes.empty() || !connection.has_received_fin);
   connection.inbox += segment.bytes;
   connection.has_received_fin = segment.kind == PacketKind::close;
   flush(*receiver);
@@ -351,6 +354,7 @@ void Network::update_window(const Socket& receiver, std::size_t taken) {
   if (sender == nullptr) return;
   Connection& connection = sender->connection;
   const bool was_full = sender->room_in_window() == 0;
+  BRUIT_CHECK(taken <= connection.unacknowledged);  // Otherwise the window would close forever.
   connection.unacknowledged -= taken;
   if (was_full && sender->room_in_window() > 0) {
     sender->far.unplug();

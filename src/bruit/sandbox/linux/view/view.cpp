@@ -6,9 +6,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
 #include <filesystem>
 
+#include "bruit/core/check.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/throw_error.h"
@@ -187,7 +187,7 @@ bool View::has_own_file(const std::string& path) const {
 void View::write_file(const std::string& path, std::string_view text) const {
   constexpr mode_t for_all = 0644;
   constexpr std::array<timespec, 2> epoch{};
-  assert(covers(path));
+  BRUIT_CHECK(covers(path));
   const DiskPlace place = place_of(path);
   is_mount_point(path) ? ::chmod(place.path.c_str(), for_all) : ::unlink(place.path.c_str());
   const Descriptor file(

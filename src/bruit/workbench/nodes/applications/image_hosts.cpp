@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cassert>
 
 #include "bruit/basics/excerpt.h"
+#include "bruit/core/check.h"
 
 namespace bruit::workbench {
 namespace {
@@ -33,7 +33,7 @@ void add_mounts_of_source(const VolumeMount& volume, const std::vector<std::stri
 
 void give_image(const ServiceHost& host, sandbox::PrivateFiles& files) {
   using Mount = sandbox::Image::Mount;
-  assert(host.image && !host.image->digest.empty());
+  BRUIT_CHECK(host.image && !host.image->digest.empty());
   std::vector<Mount>& mounts = files.image.emplace(host.image.value().files).mounts;
   for (const VolumeMount& volume : host.volumes) {
     const auto named = std::ranges::find(files.volumes, volume.path, &sandbox::Volume::path);

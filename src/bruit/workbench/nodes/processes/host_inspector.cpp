@@ -5,10 +5,11 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cassert>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
+
+#include "bruit/core/check.h"
 
 namespace bruit::workbench {
 namespace {
@@ -66,7 +67,7 @@ bool HostInspector::is_running(std::uint32_t index) const {
 }
 
 void HostInspector::recover(Duration length) {
-  assert(host_.commands_);
+  BRUIT_CHECK(host_.commands_);
   host_.nodes_[step_host].is_paused = true;  // The end of a fault may have restarted it.
   for (std::uint32_t index = step_host + 1; index < host_.nodes_.size(); ++index) {
     if (!host_.nodes_[index].command || is_running(index)) continue;
@@ -97,7 +98,7 @@ void HostInspector::launch_stand_in(std::uint32_t index) {
 
 std::optional<int> HostInspector::run_guest(std::uint32_t index, const std::string& command,
                                             sandbox::Guest guest) {
-  assert(host_.commands_ && !guest_host_);
+  BRUIT_CHECK(host_.commands_ && !guest_host_);
   const ServiceHost& service = host_.services_[index];
   SandboxHost::Node& node = host_.nodes_[index];
   guest_host_ = index;
