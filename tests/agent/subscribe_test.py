@@ -153,19 +153,19 @@ class Crashes(AgentTest):
 
         agents = self.cluster("abc")
         subscribers = [subscribe(agent) for agent in agents]
-        acknowledged, done, kills = [], threading.Event(), 0
+        acknowledged, done, kills, chance = [], threading.Event(), 0, random.Random(1)
         self.addCleanup(done.set)
         publishers = [threading.Thread(target=self.publish, args=(agent, acknowledged, done)) for agent in agents]
         for publisher in publishers:
             publisher.start()
         end = time.monotonic() + float(os.environ.get("BRUIT_CRASH_SECONDS", 8))
         while time.monotonic() < end or kills < 6 or len(acknowledged) < 30:
-            time.sleep(random.uniform(0.1, 1))
-            index = random.randrange(len(agents))
+            time.sleep(chance.uniform(0.1, 1))
+            index = chance.randrange(len(agents))
             kills += 1
             if kills % 2:
                 agents[index].kill()
-                time.sleep(random.uniform(0, 0.5))
+                time.sleep(chance.uniform(0, 0.5))
                 agents[index].start()
             else:
                 self.assertIsNone(subscribers[index].poll(), self.lines("others.log")[-5:])

@@ -45,7 +45,7 @@ BruitCommand::BruitCommand(const std::string& subcommand, const std::vector<std:
     : started_(std::chrono::steady_clock::now()) {
   std::vector<std::string> words{subcommand, "--store", store_.path().string()};
   // A drawn seed may be one without a broadcast, or whatever else a test counts on.
-  const bool has_load = subcommand == "test" || subcommand == "challenge";
+  const bool has_load = subcommand == "test" || subcommand == "challenge" || subcommand == "hunt";
   if (has_load && std::find(arguments.begin(), arguments.end(), "--seed") == arguments.end()) {
     words.insert(words.end(), {"--seed", "1"});
   }

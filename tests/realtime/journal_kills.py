@@ -50,6 +50,7 @@ class Node:
         self.reader.join()
 
 
+random.seed(1)
 acknowledged = set()
 sent = kills = 0
 end = time.monotonic() + seconds

@@ -201,7 +201,7 @@ class Searches(WarmCase):
     def test_no_stored_process_has_a_name_or_outlasts_a_killed_search(self):
         self.write({"s": HEAVY + STAY}, load=HEAVY, blind_check="accept")
         secret = os.urandom(8).hex()
-        with subprocess.Popen([self.program, "hunt", "--for", "10min"], cwd=self.directory,
+        with subprocess.Popen([self.program, "hunt", "--seed", "1", "--for", "10min"], cwd=self.directory,
                               env={"PATH": "/usr/bin:/bin", "HOME": str(self.home), "SECRET": secret},
                               stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as hunt:
             self.addCleanup(hunt.kill)

@@ -16,8 +16,8 @@ using Words = std::vector<std::string>;
 
 const std::vector<Words> commands_with_files{
     {"test", "--strategy", "rounds", "--time-limit", "1", "--seed", "1", "--no-report"},
-    {"challenge", "3a", "--sim", "--no-report"},
-    {"hunt", "--strategy", "rounds", "--tests", "20"}};
+    {"challenge", "3a", "--sim", "--seed", "1", "--no-report"},
+    {"hunt", "--strategy", "rounds", "--seed", "1", "--tests", "20"}};
 
 Words with(Words words, const TemporaryFolder& store, const Words& more) {
   words.insert(words.end(), {"--store", store.path().string()});
