@@ -10,7 +10,7 @@ foreach(challenge 3a 3b 3c 3d 3e)
 endforeach()
 
 # The others need only the installed node library, and each is a few lines on top of the same headers.
-add_compile_options($<$<CONFIG:Release>:-Og>)
+add_compile_options(${bruit_cold_options})
 bruit_precompile(node_headers HEADERS <bruit/maelstrom.h> LIBRARIES bruit_maelstrom)
 
 # bruit_solution(PROGRAM SOURCE)

@@ -1,9 +1,12 @@
 # How sources are given to the compiler, so that a first build is quick. See docs/internals/decisions/0018-few-large-units.md.
 
-# The options of sources that are not hot. The two analyses of aliases take a tenth of the time of such a unit.
-set(bruit_light_options "$<$<CONFIG:Release>:-O1>")
+# With BRUIT_QUICK_BUILD, the options of the sources that are not hot, and of those that run once for each command. The
+# two analyses of aliases take a tenth of the time of a unit at -O1.
+set(bruit_quick "$<AND:$<CONFIG:Release>,$<BOOL:${BRUIT_QUICK_BUILD}>>")
+set(bruit_light_options "$<${bruit_quick}:-O1>")
+set(bruit_cold_options "$<${bruit_quick}:-Og>")
 if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  list(APPEND bruit_light_options "$<$<CONFIG:Release>:-fno-tree-pta>" "$<$<CONFIG:Release>:-fno-ipa-modref>")
+  list(APPEND bruit_light_options "$<${bruit_quick}:-fno-tree-pta>" "$<${bruit_quick}:-fno-ipa-modref>")
 endif()
 
 # bruit_unite(TARGET [UNIT FOLDER...]): with CMAKE_UNITY_BUILD, the sources of a target are compiled as one unit. With
@@ -29,7 +32,7 @@ function(bruit_unite target)
   endforeach()
 endfunction()
 
-# bruit_hot(LIBRARY SOURCE...): in a release build only these sources of the library are fully optimised, as the object
+# bruit_hot(LIBRARY SOURCE...): with BRUIT_QUICK_BUILD, only these sources of the library are fully optimised, as the object
 # library LIBRARY_hot. The others get -O1, which takes a third less time to compile and up to twice as long to run.
 # To be called after the library has its units and what it links.
 function(bruit_hot library)

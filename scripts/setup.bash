@@ -439,7 +439,8 @@ configure() {
   mkdir -p "$build" 2> /dev/null || true
   [[ -w $build ]] || fail "cannot write to $build. If root created it, remove it or change its owner."
   # Presets are looked up in the current directory.
-  if ! (cd "$root" && logged_step 'configuring' 'configured' "$build/configure.log" cmake --preset "$preset" "$@"); then
+  if ! (cd "$root" && logged_step 'configuring' 'configured' "$build/configure.log" \
+    cmake --preset "$preset" -DBRUIT_QUICK_BUILD=ON "$@"); then
     if ! has_debian_packages || [[ ${BRUIT_INSTALL:-yes} == no ]]; then
       say "$(how_to_get build test)"
     fi

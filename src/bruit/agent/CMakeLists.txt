@@ -15,7 +15,7 @@ file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/program/*.cpp")
 add_executable(bruit-agent ${sources})
 bruit_unite(bruit-agent)
 # CLI11 and toml++ are slow to optimise, and run once.
-target_compile_options(bruit-agent PRIVATE $<$<CONFIG:Release>:-Og>)
+target_compile_options(bruit-agent PRIVATE ${bruit_cold_options})
 # The linker keeps the first copy of an inline function, so the optimised objects come first.
 foreach(library bruit_agent_server bruit_agent_protocol bruit_core bruit_journal bruit_mesh)
   target_link_options(bruit-agent PRIVATE "$<TARGET_OBJECTS:${library}>")

@@ -8,4 +8,4 @@ bruit_library(bruit_mesh INSTALLED
   mesh/options.h
   mesh/status.h)
 target_link_libraries(bruit_mesh PUBLIC bruit_journal Boost::headers OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
-target_compile_options(bruit_mesh PRIVATE $<$<CONFIG:Release>:-O1>)  # The time goes into the core, TLS and the kernel.
+target_compile_options(bruit_mesh PRIVATE $<${bruit_quick}:-O1>)  # The time goes into the core, TLS and the kernel.

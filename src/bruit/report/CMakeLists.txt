@@ -1,6 +1,6 @@
 # The HTML report and the explanation of a run.
 bruit_library(bruit_report)
-target_compile_options(bruit_report PRIVATE $<$<CONFIG:Release>:-Og>)
+target_compile_options(bruit_report PRIVATE ${bruit_cold_options})
 target_link_libraries(bruit_report PUBLIC bruit_workbench)
 
 # The report's page (report.cpp puts its parts together), and the library that draws its charts: Debian's libjs-chart.js.

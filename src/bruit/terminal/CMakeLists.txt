@@ -1,5 +1,5 @@
 # It runs once for each command, so it is not worth optimising.
-add_compile_options($<$<CONFIG:Release>:-Og>)
+add_compile_options(${bruit_cold_options})
 
 file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
 add_library(bruit_terminal STATIC ${sources})
