@@ -7,9 +7,7 @@ bruit_library(bruit_journal INSTALLED
   journal/journal_writer.h
   journal/transaction.h)
 target_sources(bruit_journal PRIVATE $<TARGET_OBJECTS:bruit_platform>)
-# CMake deprecates the second name, and Conan has only that one. A user of the installed package evaluates this anew.
-set(sqlite "$<IF:$<TARGET_EXISTS:SQLite3::SQLite3>,SQLite3::SQLite3,SQLite::SQLite3>")
-target_link_libraries(bruit_journal PUBLIC bruit_core Threads::Threads ${sqlite})
+target_link_libraries(bruit_journal PUBLIC bruit_core Threads::Threads SQLite3::SQLite3)
 
 # xxHash is used as a header only, so users of the installed library do not need it.
 find_path(BRUIT_XXHASH_INCLUDE_DIR xxhash.h)
