@@ -21,7 +21,7 @@ std::string_view to_string(Workload workload) {
 }
 
 std::optional<Workload> parse_workload(std::string_view name) {
-  const auto found = std::find(workload_names.begin(), workload_names.end(), name);
+  const auto found = std::ranges::find(workload_names, name);
   if (found == workload_names.end()) return std::nullopt;
   return static_cast<Workload>(found - workload_names.begin());
 }

@@ -64,8 +64,7 @@ struct Survey {
 
  private:
   static bool has(const Names& found, std::initializer_list<std::string_view> names) {
-    return std::any_of(names.begin(), names.end(),
-                       [&](std::string_view name) { return found.contains(name); });
+    return std::ranges::any_of(names, [&](std::string_view name) { return found.contains(name); });
   }
 };
 

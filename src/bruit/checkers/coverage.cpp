@@ -60,7 +60,7 @@ void Coverage::add_unchecked(std::string_view f, std::string_view reason, Doubt 
   if (operations == 0) return;
   constexpr std::size_t groups_max = 20;
   const auto find = [&](std::string_view name) {
-    return std::find_if(unchecked.begin(), unchecked.end(), [&](const Unchecked& group) {
+    return std::ranges::find_if(unchecked, [&](const Unchecked& group) {
       return group.f == name && group.reason == reason;
     });
   };
@@ -97,8 +97,7 @@ Validity Coverage::validity() const {
   if (error_count > 0) return first_dropped ? Validity::unknown : Validity::invalid;
   const bool is_in_doubt =
       ((must_compare || rigor == Rigor::complete) && !nothing_compared.empty()) ||
-      std::any_of(unchecked.begin(), unchecked.end(),
-                  [this](const auto& each) { return casts_doubt(each, rigor); });
+      std::ranges::any_of(unchecked, [this](const auto& each) { return casts_doubt(each, rigor); });
   return is_in_doubt ? Validity::unknown : Validity::valid;
 }
 
@@ -139,7 +138,7 @@ void add_ignored_set_results(const History& history, bool has_only_added_values,
           : "values that were read but never added are ignored, unless --complete is given",
       coverage);
   const auto outcomes = element_outcomes(history);
-  const auto unread = std::count_if(outcomes.begin(), outcomes.end(), [](const auto& outcome) {
+  const auto unread = std::ranges::count_if(outcomes, [](const auto& outcome) {
     return outcome.kind == ElementOutcome::Kind::never_read && outcome.known.has_value();
   });
   const auto is_lost = [](const auto& each) { return each.kind == ElementOutcome::Kind::lost; };
@@ -157,9 +156,8 @@ void add_ignored_set_results(const History& history, bool has_only_added_values,
 }
 
 void add_ignored_counter_results(const History& history, Coverage& coverage) {
-  const auto finals = static_cast<std::uint64_t>(
-      std::count_if(history.ops.begin(), history.ops.end(),
-                    [](const Op& op) { return op.final && is_client_success(op, "read"); }));
+  const auto finals = static_cast<std::uint64_t>(std::ranges::count_if(
+      history.ops, [](const Op& op) { return op.final && is_client_success(op, "read"); }));
   const std::uint64_t others = count_successes(history, "read") - finals;
   if (coverage.rigor == Rigor::as_maelstrom) {
     coverage.add_unchecked("read",

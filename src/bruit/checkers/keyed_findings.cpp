@@ -62,7 +62,7 @@ CheckResult KeyedFindings::merged() && {
     all.reasons.push_back(fmt::format(
         "{} of {} {} {}: {}.", group.keys.size(), count_of(results_.entries.size(), "key"),
         group.keys.size() == 1 ? "is" : "are", verdict, jepsen::enumerate_values(group.keys)));
-    all.reasons.insert(all.reasons.end(), group.reasons.begin(), group.reasons.end());
+    all.reasons.append_range(group.reasons);
   };
   describe_group(invalid_, "invalid");
   describe_group(unknown_, "inconclusive");

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <filesystem>
 #include <memory>
+#include <ranges>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -85,9 +86,8 @@ std::string describe_images(const application::ApplicationDraft& draft) {
 
 std::string describe_draft(const application::ApplicationDraft& draft, const std::string& file) {
   const std::string source = application::names_of_sources(draft);
-  std::vector<std::string> names;
-  names.reserve(draft.services.size());
-  for (const application::ServiceDraft& service : draft.services) names.push_back(service.name);
+  std::vector<std::string> names(
+      std::from_range, std::views::transform(draft.services, &application::ServiceDraft::name));
   std::string text = fmt::format("Wrote {} from {}, with {} {}.\n", file, source,
                                  names.size() == 1 ? "the service" : "the services",
                                  workbench::enumerate(names, names.size()));

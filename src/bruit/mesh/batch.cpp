@@ -34,7 +34,7 @@ void Batch::expire(std::string_view key, std::optional<std::chrono::nanoseconds>
 
 void Batch::take_key_writes(Batch& other) {
   written_ += other.written_;
-  keys_.insert(keys_.end(), other.keys_.begin(), other.keys_.end());
+  keys_.append_range(other.keys_);
   bytes_ += other.written_.size();
   other.bytes_ -= other.written_.size();
   other.written_.clear();

@@ -234,7 +234,7 @@ void Transport::dial(const std::string& address) {
 void Transport::report_addresses(const std::string& name,
                                  const std::vector<Tcp::endpoint>& endpoints) {
   const bool has_own_family =
-      std::ranges::count(endpoints, bound_.protocol(), &Tcp::endpoint::protocol) > 0;
+      std::ranges::contains(endpoints, bound_.protocol(), &Tcp::endpoint::protocol);
   const Tcp family = has_own_family ? bound_.protocol() : endpoints.front().protocol();
   std::vector<std::string> addresses;
   for (const Tcp::endpoint& endpoint : endpoints) {
@@ -245,7 +245,7 @@ void Transport::report_addresses(const std::string& name,
 }
 
 void Transport::expect_silence(const std::string& address) {
-  if (std::ranges::count(options_.seeds, address) == 0) silent_address_ = address;
+  if (!std::ranges::contains(options_.seeds, address)) silent_address_ = address;
 }
 
 // --- Sending ---

@@ -253,7 +253,7 @@ bool logs_successful_request(const std::string& line) {
   std::istringstream words(line);
   for (std::string word; words >> word;) {
     if (word.starts_with('"')) word.erase(0, 1);
-    if (std::ranges::count(methods, word) == 0) continue;
+    if (!std::ranges::contains(methods, word)) continue;
     std::string path;
     std::string status;
     words >> path >> status;

@@ -104,7 +104,7 @@ std::vector<Failure::Moment> moments_of(const Verdict& verdict) {
 
 void add_new_operations(const Verdict::Finding& finding, std::vector<NamedOperation>& operations) {
   for (const NamedOperation& operation : finding.operations) {
-    if (std::ranges::count(operations, operation.index, &NamedOperation::index) == 0) {
+    if (!std::ranges::contains(operations, operation.index, &NamedOperation::index)) {
       operations.push_back(operation);
     }
   }

@@ -141,8 +141,8 @@ class Recorder {
     std::erase_if(record_.arrivals, [this](const Arrival& arrival) {
       return (arrival.source != Arrival::Source::shown) == shown_any_;
     });
-    std::stable_sort(record_.arrivals.begin(), record_.arrivals.end(),
-                     [](const Arrival& a, const Arrival& b) { return a.at < b.at; });
+    std::ranges::stable_sort(record_.arrivals,
+                             [](const Arrival& a, const Arrival& b) { return a.at < b.at; });
   }
 
  private:

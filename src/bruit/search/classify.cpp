@@ -44,9 +44,9 @@ std::string summary_of(const Verdict& verdict) {
   for (const Verdict::Finding& finding : verdict.findings) {
     const bool is_meant = finding.severity == Severity::warning &&
                           finding.kind != finding_kinds::empty_read &&
-                          std::ranges::count(violated, finding.kind) > 0;
+                          std::ranges::contains(violated, finding.kind);
     if (!is_meant && !finding.ended_test && finding.kind != finding_kinds::traceback) continue;
-    if (std::ranges::count(lines, finding.text.front()) == 0) lines.push_back(finding.text.front());
+    if (!std::ranges::contains(lines, finding.text.front())) lines.push_back(finding.text.front());
   }
   return lines.empty() ? "too few operations completed" : fmt::to_string(fmt::join(lines, "\n"));
 }
@@ -185,8 +185,8 @@ class Classifier {
   bool is_ignored(const Verdict::Finding& finding) const {
     const bool is_fragile = test_.is_of_application() && test_.scenario.faults.empty() &&
                             !test_.application.check_at && has_only_failed_steps(outcome_.record);
-    return !is_fragile && (std::ranges::count(policy_.ignored, finding.kind) > 0 ||
-                           std::ranges::count(policy_.ignored, identity_of(key_of(finding))) > 0);
+    return !is_fragile && (std::ranges::contains(policy_.ignored, finding.kind) ||
+                           std::ranges::contains(policy_.ignored, identity_of(key_of(finding))));
   }
 
   void add_violations() {
@@ -288,7 +288,7 @@ class Classifier {
 }  // namespace
 
 bool TestOutcome::has_failure_of_kind(std::string_view name) const {
-  return std::ranges::count(failures, name, &FailureKey::kind) > 0;
+  return std::ranges::contains(failures, name, &FailureKey::kind);
 }
 
 bool TestOutcome::shows_one_of(const FailureKeys& wanted) const {

@@ -20,7 +20,7 @@ using ConditionScope = HuntCondition::Scope;
 template <typename Predicate>
 ConditionScope scope_among_challenges(Workload workload, const Predicate& has) {
   const auto all = series();
-  const bool any = std::any_of(all.begin(), all.end(), [&](const SeriesChallenge& challenge) {
+  const bool any = std::ranges::any_of(all, [&](const SeriesChallenge& challenge) {
     return challenge.options.load.workload == workload && has(challenge.options);
   });
   return any ? ConditionScope::challenge : ConditionScope::maelstrom;

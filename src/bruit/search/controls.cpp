@@ -38,7 +38,7 @@ FailureKeys accusations_in(const TestOutcome& outcome, std::string_view mild_kin
 
 FailureKeys of_kinds(FailureKeys keys, std::initializer_list<std::string_view> kinds) {
   std::erase_if(keys,
-                [&](const FailureKey& key) { return std::ranges::count(kinds, key.kind) == 0; });
+                [&](const FailureKey& key) { return !std::ranges::contains(kinds, key.kind); });
   return keys;
 }
 

@@ -84,7 +84,7 @@ struct HuntPlan {
   // A pilot has passed before this search, so one that fails is a finding.
   bool has_passed_pilot = false;
 
-  bool allows(FaultKind kind) const { return std::ranges::count(faults, kind) > 0; }
+  bool allows(FaultKind kind) const { return std::ranges::contains(faults, kind); }
   // Whether a test can repeat the run of another exactly, and may differ from a challenge.
   bool can_aim() const { return virtual_time && !challenge; }
   // Whether each of its faults matters only for what the nodes keep on their disks.

@@ -113,7 +113,7 @@ std::vector<HuntCase> with_milder_faults(const HuntCase& test) {
   const std::vector<FaultWithEnd> pairs = pair_faults(test.scenario.faults);
   std::vector<HuntCase> cases;
   const auto add = [&](HuntCase milder) {
-    const bool is_new = milder != test && std::ranges::count(cases, milder) == 0;
+    const bool is_new = milder != test && !std::ranges::contains(cases, milder);
     const bool is_fair =
         are_disk_errors_cleared(milder.scenario) || !are_disk_errors_cleared(test.scenario);
     if (is_new && !milder.scenario.faults.empty() && is_fair) {

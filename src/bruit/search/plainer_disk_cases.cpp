@@ -43,7 +43,7 @@ class PlainerDiskFaults {
 
  private:
   void add(HuntCase test) {
-    if (test != from_ && std::ranges::count(cases_, test) == 0) cases_.push_back(std::move(test));
+    if (test != from_ && !std::ranges::contains(cases_, test)) cases_.push_back(std::move(test));
   }
 
   template <typename Change>

@@ -105,7 +105,7 @@ std::vector<FailedTest> HuntShrinker::run() {
   }
   trials_.progress().is_shrinking_cut_short =
       !is_exhausted_ || (!best_.scenario.operations && is_over());
-  std::reverse(failed_.begin(), failed_.end());
+  std::ranges::reverse(failed_);
   sort_by(failed_, [](const FailedTest& failure) { return weight_of(failure.test); });
   return std::move(failed_);
 }
@@ -117,7 +117,7 @@ bool HuntShrinker::run_pass(const Pass& pass) {
   while (!is_over() && (is_in_turn || rounds_ < trials_.limits().shrinking_rounds)) {
     Tests tests = (this->*pass.propose)();
     std::erase_if(tests, [&](const HuntCase& test) {
-      return test == best_ || (is_in_turn && std::ranges::count(tried_alone_, test) > 0);
+      return test == best_ || (is_in_turn && std::ranges::contains(tried_alone_, test));
     });
     if (tests.empty()) break;
     if (is_in_turn) {

@@ -16,7 +16,7 @@ namespace {
 bool names_any(std::string_view line, std::span<const std::string> names) {
   while (!line.empty()) {
     const std::string_view word = line.substr(0, line.find_first_of(" ,;"));
-    if (std::ranges::count(names, word) > 0) return true;
+    if (std::ranges::contains(names, word)) return true;
     line.remove_prefix(std::min(word.size() + 1, line.size()));
   }
   return false;

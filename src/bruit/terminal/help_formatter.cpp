@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <ranges>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -167,9 +168,8 @@ std::string HelpFormatter::brief_help(const CLI::App& command) const {
   if (command.get_parent() == nullptr && !commands.empty()) {
     text += brief_group_text(commands.front(), columns_) + "\n";
     for (const EntryGroup& group : std::span(commands).subspan(1)) {
-      std::vector<std::string> names;
-      names.reserve(group.entries.size());
-      for (const HelpEntry& entry : group.entries) names.push_back(entry.name);
+      std::vector<std::string> names(std::from_range,
+                                     std::views::transform(group.entries, &HelpEntry::name));
       text += wrapped(fmt::format("{}: {}.", group.title, fmt::join(names, ", ")), columns_, 0);
     }
     return text + wrapped(fmt::format("`{} COMMAND -h` shows examples and the common flags.",
@@ -220,7 +220,7 @@ std::string HelpFormatter::make_help(const CLI::App* app, std::string /*name*/,
 }
 
 void set_up_help(CLI::App& app, const HelpGuide& guide, std::span<const std::string> words) {
-  const bool is_brief = !words.empty() && std::ranges::count(words, "--help") == 0;
+  const bool is_brief = !words.empty() && !std::ranges::contains(words, "--help");
   app.formatter(std::make_shared<HelpFormatter>(
       guide, screen_of(stdout).columns,
       is_brief ? HelpFormatter::Detail::common : HelpFormatter::Detail::all));

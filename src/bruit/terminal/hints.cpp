@@ -45,7 +45,7 @@ std::string spelled_name(const std::string& written, Names known, const HelpGuid
     if (group.starts_with('-') != written.starts_with('-')) continue;
     std::ranges::copy(CLI::detail::split(std::string(group), ' '), std::back_inserter(known));
   }
-  return std::ranges::count(known, written) > 0 ? written : nearest_name(written, known);
+  return std::ranges::contains(known, written) ? written : nearest_name(written, known);
 }
 
 Names synonyms_among(const Names& own, const std::string& name, const HelpGuide& guide) {
@@ -90,7 +90,7 @@ std::string first_unknown_flag(const CLI::App& command, std::span<const std::str
   for (const std::string& word : words) {
     if (word == "--") break;
     std::string name = word.substr(0, word.find('='));
-    if (name.starts_with("--") && std::ranges::count(flags, name) == 0) return name;
+    if (name.starts_with("--") && !std::ranges::contains(flags, name)) return name;
   }
   return {};
 }
@@ -106,13 +106,13 @@ FlagHint hint_for_flag(const std::string& written, const CLI::App& command,
   const std::string name = spelled_name(written, known, guide);
   const bool is_guess = name != written;
   const Names meant =
-      std::ranges::count(own, name) > 0
+      std::ranges::contains(own, name)
           ? Names{name}
           : synonyms_among(shown_flags(command, guide, /*with_aliases=*/false), name, guide);
   if (!meant.empty() || is_guess) return {.text = did_you_mean(meant), .is_guess = is_guess};
   Names owners;
   for (const CLI::App* other : commands) {
-    if (std::ranges::count(shown_flags(*other, guide, /*with_aliases=*/true), written) == 0)
+    if (!std::ranges::contains(shown_flags(*other, guide, /*with_aliases=*/true), written))
       continue;
     owners.push_back(fmt::format("`{}`", command_path(*other)));
   }
@@ -125,15 +125,15 @@ std::string describe_unknown_command(const std::string& word, const CLI::App& ap
                                      const HelpGuide& guide, const std::string& hint) {
   Names names;
   for (const CLI::App* command : visible_commands(app)) names.push_back(command->get_name());
-  if (app.get_option_no_throw(word) != nullptr || std::ranges::count(names, word) > 0) return {};
+  if (app.get_option_no_throw(word) != nullptr || std::ranges::contains(names, word)) return {};
   Names known = names;
   std::ranges::copy(long_flags_of(app), std::back_inserter(known));
-  const bool lacks_dashes = std::ranges::count(known, "--" + word) > 0;
+  const bool lacks_dashes = std::ranges::contains(known, "--" + word);
   const std::string name = lacks_dashes ? "--" + word : spelled_name(word, known, guide);
   std::string sentence = hint;
   if (sentence.empty()) {
     sentence = did_you_mean(
-        std::ranges::count(known, name) > 0 ? Names{name} : synonyms_among(names, name, guide));
+        std::ranges::contains(known, name) ? Names{name} : synonyms_among(names, name, guide));
   }
   return fmt::format("there is no command \"{}\". {}{}The commands are {}", word, sentence,
                      sentence.empty() ? "" : " ", fmt::join(names, ", "));

@@ -71,7 +71,7 @@ std::string resolve_volume_path(const std::string& given, const std::filesystem:
   }
   std::vector<std::string> others{"/proc", "/sys", "/dev"};
   std::erase_if(others, [&](const std::string& each) { return is_at_or_below(project, each); });
-  others.insert(others.end(), taken.begin(), taken.end());
+  others.append_range(taken);
   for (const std::string& other : others) {
     if (!is_at_or_below(path, other) && !is_at_or_below(other, path)) continue;
     throw std::invalid_argument(

@@ -156,7 +156,7 @@ class ApplicationParser {
       for (std::string word; std::getline(words, word, ',');) {
         word = std::string(trim(word));
         if (const auto kind = workbench::find_fault_kind(word)) word = hunted_name(*kind);
-        if (std::ranges::count(known, word) == 0) {
+        if (!std::ranges::contains(known, word)) {
           refuse_entry(key, fmt::format("has \"{}\", which is not a kind of fault. Choose among {}",
                                         workbench::excerpt(word), fmt::join(known, ", ")));
         }
@@ -164,7 +164,7 @@ class ApplicationParser {
       }
     }
     if (application_.kinds.empty()) application_.kinds = {"none"};
-    if (application_.kinds.size() > 1 && std::ranges::count(application_.kinds, "none") > 0) {
+    if (application_.kinds.size() > 1 && std::ranges::contains(application_.kinds, "none")) {
       refuse_entry(key, "has \"none\" beside other kinds. Remove it");
     }
   }
@@ -244,7 +244,7 @@ Application parse_application(std::string_view text) {
 }
 
 bool is_key_of_application(std::string_view name) {
-  return std::ranges::count(keys_of_application(), name) > 0;
+  return std::ranges::contains(keys_of_application(), name);
 }
 
 Application read_application(const std::string& path, const workbench::SearchCache& cache) {

@@ -52,7 +52,7 @@ bool is_key_of_start(const toml::key& key) {
 }
 
 void refuse_misplaced(const toml::key& key, std::string_view table) {
-  if (std::ranges::count(keys_of_application(), key.str()) == 0) return;
+  if (!std::ranges::contains(keys_of_application(), key.str())) return;
   // Files of release 0.8 may have a service or a variable with this name.
   if (key == "steps" && (table == "services" || table == "environment")) return;
   if (key == "kinds" && table == "environment") return;

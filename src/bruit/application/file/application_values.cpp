@@ -67,7 +67,7 @@ bool is_variable_of_shell(std::string_view name) {
 
 bool is_like_key_of_service(std::string_view name) {
   constexpr std::array keys{"command", "ports", "aliases", "replicas", "restart", "prepare"};
-  return std::ranges::count(keys, name) > 0;
+  return std::ranges::contains(keys, name);
 }
 
 std::optional<std::string> why_variable_is_refused(const std::string& name,

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/text/suggestion.h"
@@ -12,8 +13,7 @@ namespace bruit::application {
 namespace {
 
 std::optional<WrongDependency> find_unknown_dependency(const Dependencies& services) {
-  std::vector<std::string> names;
-  for (const auto& service : services) names.push_back(service.first);
+  std::vector<std::string> names(std::from_range, std::views::keys(services));
   for (const auto& [service, awaited] : services) {
     for (const std::string& name : awaited) {
       if (services.contains(name)) continue;

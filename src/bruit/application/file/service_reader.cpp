@@ -47,7 +47,7 @@ void ServiceReader::read_service(const toml::key& key, const toml::node& node) {
   const ChoiceKey* const choice = find_choice_key(key.str());
   const bool is_command =
       is_free_name(key) && node.is_string() && !is_like_setting(key, node) &&
-      (choice == nullptr || std::ranges::count(choice->words, node.as_string()->get()) == 0);
+      (choice == nullptr || !std::ranges::contains(choice->words, node.as_string()->get()));
   if (key == "prepare" && !node.is_table()) refuse_lone_field(key);
   if (is_key_of_start(key) && !node.is_table() && !node.is_string()) refuse_lone_field(key);
   if (!node.is_table() && !is_command) refuse_misplaced(key, "services");
@@ -85,7 +85,7 @@ void ServiceReader::read_steps(const toml::key& key, const toml::node& node) {
   const std::vector<std::string> known{"image", "user", "directory", "volumes", "prepare"};
   if (node.as_table()->contains("image")) host.image.emplace();
   for (const auto& [field, value] : *node.as_table()) {
-    if (std::ranges::count(known, field.str()) == 0) {
+    if (!std::ranges::contains(known, field.str())) {
       refuse_misplaced(field, "steps");
       refuse_key(field, known, "`steps`");
     }
@@ -143,7 +143,7 @@ void ServiceReader::read_field(const toml::key& key, const toml::node& node,
       add_alias(key, name, host);
   } else if (key == "build") {
     refuse_entry(key, "is not a key of a service. Build the image first, and name it in `image`");
-  } else if (std::ranges::count(keys_of_images(), key.str()) > 0) {
+  } else if (std::ranges::contains(keys_of_images(), key.str())) {
     refuse_entry(key, "is a key of a service with an image. Add `image`, or remove it");
   } else {
     refuse_misplaced(key, "services." + host.service);
@@ -207,7 +207,7 @@ void ServiceReader::add_port(const toml::key& key, const std::string& text,
                          "or as in \"15432:5432\" if it has another number on localhost",
                          excerpt(text)));
   }
-  if (std::ranges::count(host.ports, *port) > 0) return;  // once for TCP, and once for UDP
+  if (std::ranges::contains(host.ports, *port)) return;  // once for TCP, and once for UDP
   if (const auto [other, is_new] = services_by_port_.emplace(port->published, host.service);
       !is_new) {
     refuse_entry(key,

@@ -49,7 +49,7 @@ void refuse_key(const toml::key& key, const std::vector<std::string>& known,
   std::string meant = nearest_name(ascii_lower(key.str()), known);
   for (const auto& [written, ours] :
        {std::pair("env", "environment"), {"working_dir", "directory"}, {"workdir", "directory"}}) {
-    if (key == written && std::ranges::count(known, ours) > 0) meant = ours;
+    if (key == written && std::ranges::contains(known, ours)) meant = ours;
   }
   refuse_entry(key, meant.empty()
                         ? fmt::format("is not a key of {}. Remove it; the keys are {}", whose,

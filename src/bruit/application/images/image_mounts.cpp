@@ -40,7 +40,7 @@ bool is_read_only_by(const std::string& options) {
   for (std::string word; std::getline(list, word, ',');) {
     const std::string_view option = trim(word);
     is_read_only = is_read_only || option == "ro";
-    if (option == "ro" || std::ranges::count(harmless, option) > 0) continue;
+    if (option == "ro" || std::ranges::contains(harmless, option)) continue;
     throw std::invalid_argument("has an unknown option. Write `ro` after the path, or nothing");
   }
   return is_read_only;
@@ -84,7 +84,7 @@ std::string resolve_mount_source(const std::string& given, const std::filesystem
       fs::weakly_canonical(project / (is_at_home ? home + given.substr(1) : given), error);
   while (path.ends_with('/')) path.pop_back();
   if (error) throw std::invalid_argument("cannot be reached: " + error.message());
-  if (std::ranges::count(shared, path) > 0) return path;
+  if (std::ranges::contains(shared, path)) return path;
   if (provided_directory_at(path) != nullptr && !lies_at_or_below(path, project)) {
     throw std::invalid_argument("has files of the machine's kernel. Remove it");
   }

@@ -84,7 +84,7 @@ ImageUser find_image_user(const std::string& root, const std::string& given) {
     const std::uint32_t id = read_number<std::uint32_t>(group[id_column]).value();
     const bool is_member =
         !user[name_column].empty() &&
-        std::ranges::count(split_at(group[members_column], ','), user[name_column]) > 0;
+        std::ranges::contains(split_at(group[members_column], ','), user[name_column]);
     if (is_member && id != result.groups.front()) result.groups.push_back(id);
   }
   return result;

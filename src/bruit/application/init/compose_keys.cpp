@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <initializer_list>
+#include <ranges>
 #include <set>
 #include <string_view>
 
@@ -14,8 +15,7 @@ namespace bruit::application {
 namespace {
 
 std::set<std::string> networks_of(const Yaml& service) {
-  std::set<std::string> names;
-  for (const auto& entry : service["networks"].entries) names.insert(entry.first);
+  std::set<std::string> names(std::from_range, std::views::keys(service["networks"].entries));
   for (const Yaml::Ref& item : service["networks"].items) names.insert(item->text);
   if (names.empty()) names.emplace("default");
   return names;
@@ -44,7 +44,7 @@ bool is_settled_key(std::string_view key, ServiceUse use) {
                                 "hostname", "container_name", "healthcheck"};
   constexpr std::array of_images{"user", "secrets", "configs"};
   constexpr std::array of_containers{"init", "stop_signal"};
-  const auto is_in = [&](const auto& keys) { return std::ranges::count(keys, key) > 0; };
+  const auto is_in = [&](const auto& keys) { return std::ranges::contains(keys, key); };
   return is_in(without_effect) || is_in(followed) || (is_in(of_hosts) && !use.is_check) ||
          (use.has_image && (is_in(of_images) || (is_in(of_containers) && !use.is_check)));
 }
@@ -73,7 +73,7 @@ std::vector<std::string> unfollowed_keys_of(const Yaml& service, const Yaml& fil
   const auto add_others = [&](std::string_view prefix, const Yaml& map,
                               std::initializer_list<std::string_view> followed) {
     for (const auto& [key, value] : map.entries) {
-      if (std::ranges::count(followed, key) > 0 || key.starts_with("x-")) continue;
+      if (std::ranges::contains(followed, key) || key.starts_with("x-")) continue;
       if (prefix.empty() && is_settled_key(key, use)) continue;
       add(fmt::format("`{}{}`", prefix, workbench::excerpt(key)));
     }

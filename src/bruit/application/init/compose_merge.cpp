@@ -73,7 +73,7 @@ Yaml::Ref in_common_form(const Yaml::Ref& value, const Yaml& other, std::string_
 bool is_always_replaced(std::string_view path) {
   constexpr std::array commands{"services.*.command", "services.*.entrypoint",
                                 "services.*.healthcheck.test"};
-  return std::ranges::count(commands, path) > 0 || path.starts_with("services.*.environment.");
+  return std::ranges::contains(commands, path) || path.starts_with("services.*.environment.");
 }
 
 Yaml::Ref merge_values(Yaml::Ref earlier, Yaml::Ref later, const std::string& path);

@@ -44,7 +44,7 @@ void ComposeOrder::enable(const std::string& name, bool may_lack_services) {
   if (!dependencies_.try_emplace(name).second) return;
   const Yaml& service = services_[name];
   const auto await = [&](const std::string& other) {
-    if (std::ranges::count(dependencies_[name], other) == 0) dependencies_[name].push_back(other);
+    if (!std::ranges::contains(dependencies_[name], other)) dependencies_[name].push_back(other);
     if (!services_[other].is_null() || may_lack_services) enable(other, may_lack_services);
   };
   for (const auto& [other, dependency] : service["depends_on"].entries) {
@@ -94,7 +94,7 @@ std::string_view ComposeOrder::why_job(const std::string& name) {
   for (const auto& [other, awaited] : dependencies_) {
     const bool has_same_policy = values_.text_of(services_[other]["restart"]) == "no";
     const bool is_server = serves(other) && !is_completion_awaited(other);
-    if ((is_server && has_same_policy) || std::ranges::count(awaited, name) > 0) return {};
+    if ((is_server && has_same_policy) || std::ranges::contains(awaited, name)) return {};
   }
   return "it has `restart: \"no\"`, and no port or health check";
 }

@@ -177,7 +177,7 @@ const DatabaseImage* find_database(const std::string& image) {
 std::optional<std::vector<std::string>> options_of_server(std::vector<std::string> words) {
   constexpr std::array servers{"postgres", "mysqld",       "mariadbd",
                                "mongod",   "redis-server", "valkey-server"};
-  if (!words.empty() && std::ranges::count(servers, words.front()) > 0) {
+  if (!words.empty() && std::ranges::contains(servers, words.front())) {
     words.erase(words.begin());
   } else if (!words.empty() && !words.front().starts_with('-') &&
              !words.front().ends_with(".conf")) {

@@ -226,7 +226,7 @@ std::string with_variables(const Variables& variables, const std::vector<std::st
   if (variables.empty()) return join_words(words);
   std::vector<std::string> all{"env"};
   for (const auto& [name, value] : variables) all.push_back(fmt::format("{}={}", name, value));
-  all.insert(all.end(), words.begin(), words.end());
+  all.append_range(words);
   return join_words(all);
 }
 

@@ -26,7 +26,7 @@ constexpr std::uint16_t process_port_step = 100;
 
 bool is_published(const ApplicationDraft& draft, std::uint16_t port) {
   return std::ranges::any_of(draft.services, [&](const ServiceDraft& each) {
-    return std::ranges::count(each.ports, port, &workbench::PortMapping::published) > 0;
+    return std::ranges::contains(each.ports, port, &workbench::PortMapping::published);
   });
 }
 
@@ -39,7 +39,7 @@ std::optional<std::uint16_t> port_in_command(const std::string& command, bool is
   std::string previous;
   for (std::string word; words >> word; previous = word) {
     const bool is_last_of_web = is_web && words.eof() && !previous.starts_with('-');
-    if (std::ranges::count(options, previous) == 0 && !is_last_of_web) continue;
+    if (!std::ranges::contains(options, previous) && !is_last_of_web) continue;
     if (const auto port = parse_port_mapping(word.substr(word.rfind(':') + 1))) return port->target;
   }
   return std::nullopt;
@@ -95,7 +95,7 @@ void await_release(ApplicationDraft& draft) {
   std::vector<std::string> waiting;
   for (ServiceDraft& each : draft.services) {
     const auto is_database = [&](const std::string& program) {
-      return std::ranges::count(databases, std::filesystem::path(program).filename().string()) > 0;
+      return std::ranges::contains(databases, std::filesystem::path(program).filename().string());
     };
     if (each.is_job || (each.name != "web" && !each.ports.empty()) ||
         std::ranges::any_of(programs_of(each.command), is_database))

@@ -81,7 +81,7 @@ void VolumePlan::place(const std::vector<ComposeMount>& mounts, Container& conta
         (container.local_directory() / container.with_local_paths(mount.target)).lexically_normal();
     try {
       if (const std::string name = name_for(mount, path); !name.empty()) {
-        if (std::ranges::count(service.volumes, name, &workbench::VolumeMount::name) > 0) {
+        if (std::ranges::contains(service.volumes, name, &workbench::VolumeMount::name)) {
           throw std::invalid_argument("is its second path");
         }
         taken.push_back(

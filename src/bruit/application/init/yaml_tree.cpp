@@ -89,7 +89,7 @@ class TreeBuilder final : public YAML::EventHandler {
       const Yaml& key = *items[i];
       const Yaml::Ref& value = items[i + 1];
       if (key.text == "<<") {
-        merged.insert(merged.end(), value->items.begin(), value->items.end());
+        merged.append_range(value->items);
         merged.push_back(value);
       } else if (keys.insert(key.text).second) {
         map.entries.emplace_back(key.text, value);

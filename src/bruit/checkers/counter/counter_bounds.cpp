@@ -62,8 +62,7 @@ std::vector<bool> find_failed_invocations(const History& history) {
 }  // namespace
 
 bool has_final_read_phase(const History& history) {
-  return std::any_of(history.ops.begin(), history.ops.end(),
-                     [](const Op& op) { return op.final && op.f == "read"; });
+  return std::ranges::any_of(history.ops, [](const Op& op) { return op.final && op.f == "read"; });
 }
 
 std::optional<std::int64_t> whole_number_of(const Edn& value) {

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <cstddef>
 #include <map>
+#include <ranges>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -207,9 +208,8 @@ class BankErrors {
     if (kind_ == BankError::nil_balance) map.set("nils", read.nils);
     if (kind_ == BankError::wrong_total) map.set("total", read.total);
     if (kind_ == BankError::negative_value) {
-      std::vector<Edn> amounts;
-      amounts.reserve(read.negative.entries.size());
-      for (const EdnEntry& each : read.negative.entries) amounts.push_back(each.value);
+      std::vector<Edn> amounts(std::from_range,
+                               std::views::transform(read.negative.entries, &EdnEntry::value));
       map.set("negative", Edn::list(std::move(amounts)));
     }
     map.set("op", to_edn(*read.op, history.elements));

@@ -137,8 +137,7 @@ KeyResult collect_key_value_operations(const History& history, const Edn& initia
     object.operations.push_back(operation);
     object.labels.push_back(fmt::format("{} {}", f, excerpt_of_end(to_string(value))));
   }
-  if (std::ranges::count(object.operations, Kind::cas, &RegisterOperation::kind) == 0)
-    return object;
+  if (!std::ranges::contains(object.operations, Kind::cas, &RegisterOperation::kind)) return object;
   for (const Edn& value : object.values) {
     if (value.is_nil() || value.get_if<std::string>() != nullptr) continue;
     throw std::invalid_argument(

@@ -61,8 +61,7 @@ std::vector<Tally> tally_values(const History& history) {
     ++tally.acknowledged;
     tally.last_acknowledgement = &op;
   }
-  std::sort(tallies.begin(), tallies.end(),
-            [](const Tally& a, const Tally& b) { return *a.value < *b.value; });
+  std::ranges::sort(tallies, [](const Tally& a, const Tally& b) { return *a.value < *b.value; });
   return tallies;
 }
 

@@ -164,14 +164,14 @@ class DepthFirstSearch {
         groups[{operation.kind, from, operation.written}].push_back(i);
       }
     }
-    std::sort(definite_.begin(), definite_.end(), [this](std::uint32_t a, std::uint32_t b) {
+    std::ranges::sort(definite_, [this](std::uint32_t a, std::uint32_t b) {
       return operations_[a].completed < operations_[b].completed;
     });
     indefinite_.resize(std::size_t{value_max} + 1);
     wanted_in_.resize(indefinite_.size());
     for (auto& entry : groups) {
       Numbers& group = entry.second;
-      std::sort(group.begin(), group.end(), [this](std::uint32_t a, std::uint32_t b) {
+      std::ranges::sort(group, [this](std::uint32_t a, std::uint32_t b) {
         return operations_[a].invoked < operations_[b].invoked;
       });
       const std::uint32_t written = operations_[group.front()].written;
@@ -285,8 +285,8 @@ class DepthFirstSearch {
 
   // Equal operations are interchangeable, so only the earliest unused one of a group is tried.
   std::optional<std::uint32_t> first_available(const Numbers& group, const State& state) const {
-    const auto unused = std::partition_point(group.begin(), group.end(),
-                                             [&](std::uint32_t i) { return used_.is_used(i); });
+    const auto unused =
+        std::ranges::partition_point(group, [&](std::uint32_t i) { return used_.is_used(i); });
     if (unused == group.end() || operations_[*unused].invoked > at_rank(state.next).completed)
       return std::nullopt;
     return *unused;
@@ -345,7 +345,7 @@ class DepthFirstSearch {
           find_sources(at_rank(rank).expected, state, sources);
       }
     }
-    std::reverse(sources.begin(), sources.end());
+    std::ranges::reverse(sources);
     for (const std::uint32_t source : sources) {
       charge(state);
       State& successor = stack.emplace_back(state);

@@ -26,7 +26,7 @@ class RegisterTrail {
     for (Step step = end; step != start; step = entries_[step].previous) {
       operations.push_back(entries_[step].operation);
     }
-    std::reverse(operations.begin(), operations.end());
+    std::ranges::reverse(operations);
     return operations;
   }
 

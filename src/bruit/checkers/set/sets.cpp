@@ -40,8 +40,7 @@ std::vector<Edn> sorted_values(const std::vector<ElementId>& elements, const His
 }
 
 std::size_t count_entries(const std::vector<const Op*>& entries) {
-  return entries.size() -
-         static_cast<std::size_t>(std::count(entries.begin(), entries.end(), nullptr));
+  return entries.size() - static_cast<std::size_t>(std::ranges::count(entries, nullptr));
 }
 
 std::string describe_loss(const std::vector<Edn>& lost, std::size_t attempts) {

@@ -28,7 +28,7 @@ void cover_unwritten_values(const TxnHistory& history, Coverage& coverage) {
   for (OpPlace place = 0; place < history.ops().size(); ++place) {
     if (history.ops()[place].type != OpType::ok) continue;
     const auto mops = history.mops(place);
-    const auto read = std::find_if(mops.begin(), mops.end(), is_unwritten);
+    const auto read = std::ranges::find_if(mops, is_unwritten);
     if (read == mops.end()) continue;
     if (coverage.rigor == Rigor::complete) {
       coverage.add_error(
@@ -78,7 +78,7 @@ Coverage find_coverage(const TxnHistory& history, const ModelSet& models, Rigor 
     if (op.type == OpType::invoke || op.partner == no_op) ++coverage.count;
     if (op.type != OpType::ok) continue;
     const auto mops = history.mops(place);
-    has_read = has_read || std::any_of(mops.begin(), mops.end(), [](const MicroOp& mop) {
+    has_read = has_read || std::ranges::any_of(mops, [](const MicroOp& mop) {
                  return mop.kind == MicroOp::Kind::read;
                });
     if (mops.empty() &&

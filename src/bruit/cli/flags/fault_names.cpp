@@ -116,7 +116,7 @@ NamedFault parse_random_fault(const std::string& flag, const std::string& text) 
 
 // Returns whether the words are just "none".
 bool is_none(const std::string& flag, std::span<const std::string> words) {
-  const bool has_none = std::ranges::count(words, "none", with_standard_fault_name) > 0;
+  const bool has_none = std::ranges::contains(words, "none", with_standard_fault_name);
   if (has_none && words.size() > 1) throw CLI::ValidationError(flag, "none excludes the others");
   return has_none;
 }
@@ -298,7 +298,7 @@ std::string hunted_faults_choices() {
 std::string hunted_faults_help() {
   const std::vector<FaultKind> usual = workbench::default_hunted_faults(false);
   std::vector<FaultKind> of_servers = workbench::default_hunted_faults(true);
-  std::erase_if(of_servers, [&](FaultKind kind) { return std::ranges::count(usual, kind) > 0; });
+  std::erase_if(of_servers, [&](FaultKind kind) { return std::ranges::contains(usual, kind); });
   return fmt::format(
       "Inject these faults, separated by commas: {}, clock (the three clock faults), disk "
       "(the five disk faults), chaos, all (without disk faults) or none. Default: {}, and "

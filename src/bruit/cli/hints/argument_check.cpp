@@ -176,7 +176,7 @@ std::vector<std::string> check_arguments(const CLI::App& app, std::span<const st
 }
 
 std::vector<std::string> keep_end_of_flags(const CLI::App& app, std::vector<std::string> words) {
-  const auto end = std::find(words.begin(), words.end(), "--");
+  const auto end = std::ranges::find(words, "--");
   const CLI::App* command = &app;
   const CLI::Option* last_flag = nullptr;
   for (auto word = words.begin(); word != end; ++word) {

@@ -27,7 +27,7 @@ struct ArgumentMeaning {
 
 std::optional<ArgumentMeaning> meaning_of_name(const std::string& word) {
   if (workbench::parse_workload(word)) return {{"is a workload", "--workload", "bruit test -w"}};
-  if (std::ranges::count(workbench::series_names(), word) > 0) {
+  if (std::ranges::contains(workbench::series_names(), word)) {
     const bool is_one = word != "all" && word != "series";
     return {{"is a challenge", is_one ? "--challenge" : "", "bruit challenge"}};
   }
@@ -53,7 +53,7 @@ std::optional<ArgumentMeaning> meaning_of_argument(const std::string& word) {
 }
 
 bool has_flag(const CLI::App& command, std::string_view flag) {
-  return std::ranges::count(terminal::long_flags_of(command), flag) > 0;
+  return std::ranges::contains(terminal::long_flags_of(command), flag);
 }
 
 }  // namespace

@@ -189,8 +189,8 @@ class MergeReport {
     const HuntPart& model = has_own ? **own : *search_.parts.front();
     std::vector<std::string> words{"bruit", "hunt", "--shard",
                                    fmt::format("{}/{}", shard.index, count())};
-    words.insert(words.end(), model.flags.begin(), model.flags.end());
-    words.insert(words.end(), model.subject.begin(), model.subject.end());
+    words.append_range(model.flags);
+    words.append_range(model.subject);
     return fmt::format(
         "Shard {} is {}{}{}{}\n  {}\n", shard.index, shard.state, shard.why.empty() ? "" : ": ",
         shard.why, shard.why.ends_with('.') ? "" : ".", workbench::fit_to_show(shell_line(words)));

@@ -426,7 +426,7 @@ std::vector<std::string> words_of_subject(const CLI::App& command, const CLI::Ap
     for (std::string& word : words_of(*option)) words.push_back(std::move(word));
   }
   if (!arguments.empty()) words.emplace_back("--");
-  words.insert(words.end(), arguments.begin(), arguments.end());
+  words.append_range(arguments);
   return words;
 }
 

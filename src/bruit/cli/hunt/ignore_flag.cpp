@@ -46,7 +46,7 @@ void add_identities_in(const std::filesystem::path& path, Ignored& found) {
   for (const std::filesystem::path& file : files) {
     const workbench::SavedFinding finding = read_finding(file);
     if (finding.has_valid_identities()) {
-      found.words.insert(found.words.end(), finding.identities.begin(), finding.identities.end());
+      found.words.append_range(finding.identities);
     }
     if (!finding.knows_identities()) found.older_findings.insert(file);
   }

@@ -61,7 +61,7 @@ std::string short_path(const fs::path& path) {
 
 std::string replay_command_for(const std::string& file, std::span<const std::string> subject) {
   std::vector<std::string> words{"bruit", "replay", file.starts_with('-') ? "./" + file : file};
-  words.insert(words.end(), subject.begin(), subject.end());
+  words.append_range(subject);
   return shell_line(words);
 }
 
@@ -77,12 +77,12 @@ std::string inspect_command_for(const fs::path& folder, const workbench::HuntCas
     const std::string& named = finding.node.empty() && !finding.operations.empty()
                                    ? finding.operations.front().node
                                    : finding.node;
-    if (std::ranges::count(hosts, named) > 0) host = named;
+    if (std::ranges::contains(hosts, named)) host = named;
     break;
   }
   std::vector<std::string> words{"--inspect", host};
   if (!test.is_of_application()) words.emplace_back("--gdb");
-  words.insert(words.end(), subject.begin(), subject.end());
+  words.append_range(subject);
   return replay_command_for(short_path(folder / finding_file_name), words);
 }
 

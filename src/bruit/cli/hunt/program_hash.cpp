@@ -28,7 +28,7 @@ std::string hash_of_program(std::span<const std::string> words) {
 
 std::string hash_of_program(const workbench::Program& program, const std::string& server) {
   std::vector<std::string> words{server, program.path()};
-  words.insert(words.end(), program.arguments().begin(), program.arguments().end());
+  words.append_range(program.arguments());
   return hash_of_program(words);
 }
 

@@ -90,7 +90,7 @@ void Replica::receive(NodeId from, const Exchange& message, Time now) {
   if (message.reply_to) {
     bulk_gate_.on_reply(from, message);
     prepare_handover(now);
-    const bool may_inherit = !heirs_ || std::ranges::count(*heirs_, from) > 0;
+    const bool may_inherit = !heirs_ || std::ranges::contains(*heirs_, from);
     if (handover_ && may_inherit) handover_->on_reply(store_, message, now);
   }
   if (message.requested_at) answer(from, message, now);

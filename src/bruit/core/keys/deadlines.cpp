@@ -85,7 +85,7 @@ Deadlines::Entry Deadlines::last_until(Time time) const {
 
 std::vector<Deadlines::Entry> Deadlines::entries() const {
   std::vector<Entry> all;
-  for (const auto& [place, block] : blocks_) all.insert(all.end(), block.begin(), block.end());
+  for (const auto& [place, block] : blocks_) all.append_range(block);
   return all;
 }
 

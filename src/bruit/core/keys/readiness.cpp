@@ -59,7 +59,7 @@ std::set<NodeId> Readiness::uncovered_seeds(NodeId self) const {
     if (known == seeds_of_.end()) {
       uncovered.insert(member);
     } else {
-      next.insert(next.end(), known->second.begin(), known->second.end());
+      next.append_range(known->second);
     }
   }
   return uncovered;

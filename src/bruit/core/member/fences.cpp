@@ -1,6 +1,7 @@
 #include "bruit/core/member/fences.h"
 
 #include <algorithm>
+#include <ranges>
 #include <string>
 #include <utility>
 
@@ -164,12 +165,7 @@ Time Fences::next_deadline() const {
   return next;
 }
 
-std::vector<Gap> Fences::ranges() const {
-  std::vector<Gap> ranges;
-  ranges.reserve(ranges_.size());
-  for (const auto& [origin, range] : ranges_) ranges.push_back(range);
-  return ranges;
-}
+std::vector<Gap> Fences::ranges() const { return {std::from_range, std::views::values(ranges_)}; }
 
 std::vector<Fences::Waiting> Fences::waiting() const {
   std::vector<Waiting> all;

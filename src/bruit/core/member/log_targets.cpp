@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 
 #include "bruit/core/anti_entropy/summary.h"
 
@@ -126,10 +127,7 @@ Time LogTargets::next_settle() const {
 }
 
 std::vector<NodeId> LogTargets::peers() const {
-  std::vector<NodeId> peers;
-  peers.reserve(targets_.size());
-  for (const auto& [peer, target] : targets_) peers.push_back(peer);
-  return peers;
+  return {std::from_range, std::views::keys(targets_)};
 }
 
 std::uint64_t LogTargets::lacking() const {

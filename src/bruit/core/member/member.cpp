@@ -162,9 +162,8 @@ void Member::set_tally(std::string name, std::uint32_t count) {
 std::uint64_t Member::begin_census(std::span<const std::string> names, Time now, Output& output) {
   const std::vector<NodeId> suspected = node_.status(now).suspected;
   std::vector<NodeId> peers = node_.roster().by_rank();
-  std::erase_if(peers, [&](NodeId peer) {
-    return peer == self() || std::ranges::count(suspected, peer) > 0;
-  });
+  std::erase_if(
+      peers, [&](NodeId peer) { return peer == self() || std::ranges::contains(suspected, peer); });
   const std::uint64_t number =
       census_.begin(names, peers, now + census_timeout_, output.outbox, output.censuses);
   if (is_stopping_) census_.end_due(Time::max(), output.censuses);

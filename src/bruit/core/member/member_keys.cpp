@@ -86,8 +86,8 @@ void Member::observe_exchange(NodeId from, const rounds::Exchange& message, Time
   // A member whose link to the hub is broken chooses another hub only when it has something to
   // send. An indirect probe (P6) brings it values, and must bring it keys too, or those would wait
   // for the sweep.
-  const bool is_indirect = exchange.reply_to && std::ranges::count(neighbours_, from) == 0 &&
-                           std::ranges::count(node_.rounds().status(now).suspected, from) > 0;
+  const bool is_indirect = exchange.reply_to && !std::ranges::contains(neighbours_, from) &&
+                           std::ranges::contains(node_.rounds().status(now).suspected, from);
   if (has_lost_values || is_indirect) keys_.reconnected(from, running_clock(now));
 }
 

@@ -1,6 +1,7 @@
 #include "bruit/core/roster/seeds.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 namespace bruit::core::roster {
@@ -78,8 +79,7 @@ Seeds::Findings Seeds::findings(std::span<const Record> records, NodeId self) co
 
 // A seed that has led to this node is still dialled, since a name can get other addresses.
 std::set<std::string, std::less<>> Seeds::to_dial(std::span<const Record> records) const {
-  std::set<std::string, std::less<>> addresses;
-  for (const auto& [seed, targets] : seeds_) addresses.insert(seed);
+  std::set<std::string, std::less<>> addresses(std::from_range, std::views::keys(seeds_));
   addresses.erase(own_address_);
   for (const auto& target : targets_) {
     if (is_silent(target, records)) addresses.insert(target.first);

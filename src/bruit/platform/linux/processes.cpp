@@ -84,7 +84,7 @@ std::string command_line_of(pid_t process) {
   std::string text = read_proc_file(proc_directory(process) + "/cmdline").substr(0, length_max);
   if (text.empty()) text = read_proc_file(proc_directory(process) + "/comm");
   while (text.ends_with('\0') || text.ends_with('\n')) text.pop_back();
-  std::replace(text.begin(), text.end(), '\0', ' ');
+  std::ranges::replace(text, '\0', ' ');
   return text;
 }
 

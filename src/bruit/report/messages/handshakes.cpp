@@ -14,7 +14,7 @@ bool has_only_greetings(std::string_view label) {
   for (std::size_t at = 0; at < label.size();) {
     const std::size_t end = std::min(label.find("; ", at), label.size());
     const std::string_view request = label.substr(at, end - at);
-    if (std::ranges::count(greetings, request.substr(0, request.find(' '))) == 0) return false;
+    if (!std::ranges::contains(greetings, request.substr(0, request.find(' ')))) return false;
     at = end + 2;
   }
   return !label.empty();
@@ -22,8 +22,7 @@ bool has_only_greetings(std::string_view label) {
 
 bool is_refused_login(std::string_view label) {
   constexpr auto errors = std::to_array<std::string_view>({"FATAL", "ERR", "WRONGPASS", "NOAUTH"});
-  return std::ranges::any_of(errors,
-                             [&](auto word) { return label.find(word) != std::string_view::npos; });
+  return std::ranges::any_of(errors, [&](auto word) { return label.contains(word); });
 }
 
 }  // namespace

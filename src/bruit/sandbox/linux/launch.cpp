@@ -96,7 +96,7 @@ void adapt_environment(std::vector<std::string>& variables, LaunchOptions& optio
     return (options.has_network && (name.ends_with("_proxy") || name.ends_with("_PROXY"))) ||
            std::ranges::contains(options.environment, name, name_of);
   });
-  variables.insert(variables.end(), options.environment.begin(), options.environment.end());
+  variables.append_range(options.environment);
 }
 
 std::vector<char*> pointers_to(std::vector<std::string>& strings) {
@@ -114,7 +114,7 @@ void start_as_in_container() {
                             CAP_KILL,    CAP_SETGID,       CAP_SETUID,      CAP_SETPCAP,
                             CAP_SETFCAP, CAP_SYS_CHROOT,   CAP_AUDIT_WRITE, CAP_NET_BIND_SERVICE};
   for (long each = 0; ::prctl(PR_CAPBSET_READ, each, 0L, 0L, 0L) >= 0; ++each) {
-    if (std::ranges::count(kept, each) == 0) ::prctl(PR_CAPBSET_DROP, each, 0L, 0L, 0L);
+    if (!std::ranges::contains(kept, each)) ::prctl(PR_CAPBSET_DROP, each, 0L, 0L, 0L);
   }
   ::umask(S_IWGRP | S_IWOTH);
 }

@@ -93,8 +93,8 @@ void add_shared_directories(const Neighbourhood& seen, CacheFinder& caches,
     const auto is_script = [&](const std::string& file) {
       return is_within(file) && file.ends_with(".py");
     };
-    if (std::none_of(paths.begin(), paths.end(), is_within) &&
-        std::none_of(seen.input_files.begin(), seen.input_files.end(), is_script)) {
+    if (std::ranges::none_of(paths, is_within) &&
+        std::ranges::none_of(seen.input_files, is_script)) {
       paths.push_back(directory);
     }
   }

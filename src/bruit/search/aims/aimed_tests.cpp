@@ -139,8 +139,7 @@ std::vector<StrikeMoment> find_moments(const Pilot& pilot, const Site& site) {
       if (other.place != place || other.service != site.service) continue;
       const std::string group = with_hidden_words(other.group);
       if (group == wanted) return moments;
-      if (group.starts_with(wanted + " "))
-        found.insert(found.end(), moments.begin(), moments.end());
+      if (group.starts_with(wanted + " ")) found.append_range(moments);
     }
     if (!found.empty()) break;
   }
@@ -163,7 +162,7 @@ void add_like(const SearchSubject& subject, const Pilot& pilot, const Aim& aim, 
       moment.at = draw_between({}, pilot.load_length, random);
     }
     HuntCase test = strike(subject, pilot, aim, moment, random);
-    if (std::ranges::count(tests, test) == 0) tests.push_back(std::move(test));
+    if (!std::ranges::contains(tests, test)) tests.push_back(std::move(test));
   }
 }
 
@@ -223,12 +222,12 @@ std::vector<HuntCase> aim_at_each_site(const SearchSubject& subject, const Pilot
       }
     }
     keep_within_caps(pilot, others, random);
-    singles.insert(singles.end(), others.begin(), others.end());
+    singles.append_range(others);
   }
   random.shuffle(std::span(targets));
   put_unlike_first(targets);
   random.shuffle(std::span(singles));
-  targets.insert(targets.end(), singles.begin(), singles.end());
+  targets.append_range(singles);
   put_promising_first(targets);
   std::vector<HuntCase> tests;
   for (const StrikeTarget& target : targets) {

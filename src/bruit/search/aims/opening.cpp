@@ -178,7 +178,7 @@ Opening opening_tests(const SearchSubject& subject, const Pilot& pilot, Random& 
       }
     }
   }
-  firsts.insert(firsts.end(), outages.begin(), outages.end());
+  firsts.append_range(outages);
   return {std::move(firsts), std::move(others)};
 }
 

@@ -379,7 +379,7 @@ bool can_strike(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, Strike
                 const StrikeMoment& moment) {
   using Place = StrikePlace;
   const auto is_at = [place](std::initializer_list<Place> places) {
-    return std::ranges::count(places, place) > 0;
+    return std::ranges::contains(places, place);
   };
   switch (shape_of(kind)) {
     case FaultShape::crash:

@@ -145,7 +145,7 @@ class CaseFlagParser {
       policy_.allows_failures = true;
     } else if (flag_ == "--fail-on") {
       const std::string& kind = value();
-      if (std::ranges::count(breach_names(), kind) == 0) {
+      if (!std::ranges::contains(breach_names(), kind)) {
         throw std::invalid_argument(fmt::format("\"{}\" is not a kind of warning", excerpt(kind)));
       }
       policy_.fails_on.push_back(kind);

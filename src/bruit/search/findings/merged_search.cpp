@@ -90,7 +90,7 @@ MergedSearch merge_parts(std::span<const HuntPart> parts) {
     }
     search.fewest_runs = std::min(search.fewest_runs, summary.runs);
     std::erase_if(search.untried_kinds,
-                  [&](const std::string& kind) { return std::ranges::count(untried, kind) == 0; });
+                  [&](const std::string& kind) { return !std::ranges::contains(untried, kind); });
   }
   while (next < search.shard_count) search.open_shards.push_back({next++, "missing"});
   sort_by(search.findings, [](const MergedFinding& each) { return weight_of(each.finding.test); });

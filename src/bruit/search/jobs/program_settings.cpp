@@ -63,7 +63,7 @@ TestRequest request_for(const HuntCase& test, const ProgramSettings& settings) {
   if (settings.needs_total_availability) policy.availability = TotalAvailability{};
   policy.strict = settings.strict;
   policy.complete = settings.complete;
-  policy.fails_on.insert(policy.fails_on.end(), settings.fails_on.begin(), settings.fails_on.end());
+  policy.fails_on.append_range(settings.fails_on);
   return {.options = std::move(options),
           .schedule = test.has_schedule() ? schedule_of(test) : "",
           .path = settings.path,
@@ -74,9 +74,7 @@ TestRequest request_for(const HuntCase& test, const ProgramSettings& settings) {
 std::vector<std::string> command_for(const HuntCase& test, const ProgramSettings& settings,
                                      const std::filesystem::path& schedule) {
   std::vector<std::string> words{"test"};
-  const auto add = [&words](const std::vector<std::string>& more) {
-    words.insert(words.end(), more.begin(), more.end());
-  };
+  const auto add = [&words](const std::vector<std::string>& more) { words.append_range(more); };
   add(flags_of(with_policy_of(settings, test)));
   add(sandbox_of(test, settings.sandbox).words());
   const std::string& models = settings.consistency_models;

@@ -37,7 +37,7 @@ std::vector<FaultKind> faults_of_application(const SearchRequest& request) {
   const bool wants_all = !request.kinds || std::ranges::any_of(*request.kinds, &NamedKinds::is_all);
   for (const FaultKind kind : hunted_kinds()) {
     const bool is_added = wants_all && needs_sockets(kind);
-    if (is_added && std::ranges::count(kinds, kind) == 0) kinds.push_back(kind);
+    if (is_added && !std::ranges::contains(kinds, kind)) kinds.push_back(kind);
   }
   if (is_command) keep_faults_of_command(request, kinds);
   return kinds;

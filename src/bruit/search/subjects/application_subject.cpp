@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <ranges>
 #include <set>
 #include <vector>
 
@@ -118,8 +119,8 @@ class ApplicationSubject final : public SearchSubject {
   }
 
   Pilot survey(const HuntCase& test, const Observations& seen) const override {
-    std::vector<std::string> names;
-    for (const ServiceHost& host : application().hosts) names.push_back(host.service);
+    std::vector<std::string> names(
+        std::from_range, std::views::transform(application().hosts, &ServiceHost::service));
     Pilot pilot{.test = test,
                 .services = names,
                 .load_length = seen.application.load_length,

@@ -111,7 +111,7 @@ std::vector<MemberDisk::EntryId> MemberDisk::commit(const Transaction& transacti
   waiting_ = transaction.waiting;
   drop_feed_before(transaction.feed_first);
   BRUIT_CHECK(transaction.items_first == feed_first_ + feed_.size());
-  feed_.insert(feed_.end(), transaction.items.begin(), transaction.items.end());
+  feed_.append_range(transaction.items);
   BRUIT_CHECK(batch.checkpoint.has_value());
   return store_checkpoint(*batch.checkpoint, transaction.began);
 }

@@ -281,7 +281,7 @@ void MemberHost::settle(std::uint32_t node, Time now) {
 void MemberHost::carry_out(std::uint32_t node, Member::Output output, Time now) {
   Process& process = process_of(node);
   report_deliveries(node, output, now);
-  if (std::ranges::count(output.events, Member::Event::took_new_id) > 0) {
+  if (std::ranges::contains(output.events, Member::Event::took_new_id)) {
     open_session(node);
     context_.on_member(node, member_event::TookNewId{process.member->self()}, now);
   }

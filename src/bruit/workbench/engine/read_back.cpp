@@ -72,7 +72,7 @@ void ReadBack::choose_key(const Scenario& scenario) {
       if (!changed.empty()) key = static_cast<std::int32_t>(changed.back());
     } else if (key && call.invocation->time > crash) {
       const std::vector<std::int64_t> read = keys_accessed(*call.invocation, /*by_reads=*/true);
-      if (std::ranges::count(read, *key) > 0) nodes_[call.node].has_answered = true;
+      if (std::ranges::contains(read, *key)) nodes_[call.node].has_answered = true;
     }
   }
   if (!key) return;

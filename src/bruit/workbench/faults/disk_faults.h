@@ -15,7 +15,7 @@ inline constexpr std::array disk_kinds{FaultKind::torn_write, FaultKind::lost_na
                                        FaultKind::disk_full, FaultKind::disk_error,
                                        FaultKind::disk_slow};
 
-inline bool is_disk_kind(FaultKind kind) { return std::ranges::count(disk_kinds, kind) > 0; }
+inline bool is_disk_kind(FaultKind kind) { return std::ranges::contains(disk_kinds, kind); }
 
 // Whether the fault begins one of that kind. A power cut can be of two kinds.
 bool is_of_disk_kind(const Fault& fault, FaultKind kind);

@@ -564,7 +564,7 @@ std::optional<FaultKind> find_fault_kind(std::string_view word) {
 std::string names_of_faults(std::initializer_list<FaultHosts> hosts) {
   std::vector<std::string> names;
   for (const FaultRow& row : fault_table) {
-    if (std::ranges::count(hosts, row.hosts) > 0) names.emplace_back(row.name);
+    if (std::ranges::contains(hosts, row.hosts)) names.emplace_back(row.name);
   }
   return enumerate(names, names.size());
 }

@@ -24,7 +24,7 @@ Verdict::Finding& ApplicationFindings::add(std::string_view kind, Severity sever
 }
 
 bool ApplicationFindings::is_selected_failure(std::string_view kind) const {
-  return std::ranges::count(policy.fails_on, kind) > 0;
+  return std::ranges::contains(policy.fails_on, kind);
 }
 
 Severity ApplicationFindings::severity_of(std::string_view kind) const {

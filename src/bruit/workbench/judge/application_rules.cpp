@@ -288,7 +288,7 @@ class ApplicationJudge : ApplicationFindings {
     if (checks.size() < 2) return;
     std::vector<std::string> failures;
     for (const CommandRun& check : checks) {
-      if (!check.has_passed && std::ranges::count(failures, gist_of(check)) == 0) {
+      if (!check.has_passed && !std::ranges::contains(failures, gist_of(check))) {
         failures.push_back(gist_of(check));
       }
     }

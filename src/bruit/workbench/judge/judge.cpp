@@ -551,7 +551,7 @@ class Judge {
 }  // namespace
 
 bool Policy::fails(Conduct conduct) const {
-  return is_breach(conduct) && (is_strict || std::ranges::count(fails_on, to_string(conduct)) > 0);
+  return is_breach(conduct) && (is_strict || std::ranges::contains(fails_on, to_string(conduct)));
 }
 
 Policy policy_of(const PolicyOptions& options) {

@@ -165,7 +165,7 @@ void judge_segments(ApplicationFindings& verdict) {
         find_fault<RepeatLoad>(*verdict.evidence.options.faults.scenario);
     judge_stale_connection(verdict, *seen.stale_link, repeat != nullptr && repeat->forgets);
   }
-  if (std::ranges::count(seen.struck, 0) > 0) {
+  if (std::ranges::contains(seen.struck, 0)) {
     verdict.add(
         finding_kinds::missed_segment, Severity::note,
         {"A fault at a segment had no effect. Its link had fewer segments during the load, or the "

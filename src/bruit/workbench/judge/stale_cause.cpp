@@ -137,9 +137,8 @@ class StaleCauseFinder {
 
   // A stale reply that arrived during the call, and that no later reply had corrected at its end.
   const ReceivedStaleReply* relied_on_by(const ClientCall& call) const {
-    auto next = std::partition_point(replies_.begin(), replies_.end(), [&](const auto& reply) {
-      return reply.position <= call.invocation->index;
-    });
+    auto next = std::ranges::partition_point(
+        replies_, [&](const auto& reply) { return reply.position <= call.invocation->index; });
     for (; next != replies_.end() && next->position <= call.completion->index; ++next) {
       if (is_current_at_end(*next, call)) return &*next;
     }
@@ -182,9 +181,8 @@ class StaleCauseFinder {
   }
 
   const ClientCall* call_completed_at(std::int64_t index) const {
-    const auto found = std::partition_point(calls_.begin(), calls_.end(), [&](const auto& call) {
-      return std::cmp_less(call.completion->index, index);
-    });
+    const auto found = std::ranges::partition_point(
+        calls_, [&](const auto& call) { return std::cmp_less(call.completion->index, index); });
     return found != calls_.end() && std::cmp_equal(found->completion->index, index) ? &*found
                                                                                     : nullptr;
   }
@@ -266,7 +264,7 @@ class StaleCauseFinder {
     for (const auto& [node, read] : last_reads) {
       const auto& list = std::get<ElementList>(read->completion->value);
       const auto is_lost = [&](ElementId each) { return elements.contains(each); };
-      if (std::cmp_equal(std::count_if(list.begin(), list.end(), is_lost), lost.size())) continue;
+      if (std::cmp_equal(std::ranges::count_if(list, is_lost), lost.size())) continue;
       for (const ReceivedStaleReply& reply : replies_) {
         if (is_current_at_end(reply, *read) && hides_lost(reply)) return blame_call(reply, *read);
       }

@@ -38,9 +38,9 @@ class ReplayParser {
       throw std::invalid_argument("the file lists no message; expected rows of sent_ms,delay_ms");
     }
     const auto by_time = [](const auto& a, const auto& b) { return a.sent < b.sent; };
-    std::stable_sort(replay_.all.begin(), replay_.all.end(), by_time);
+    std::ranges::stable_sort(replay_.all, by_time);
     for (auto& link : replay_.by_link) {
-      std::stable_sort(link.second.begin(), link.second.end(), by_time);
+      std::ranges::stable_sort(link.second, by_time);
     }
     return std::move(replay_);
   }
@@ -84,7 +84,7 @@ class ReplayParser {
   Duration duration(const Cells& cells, const std::string& name, Duration min, Duration max) const {
     using Milliseconds = std::chrono::duration<double, std::milli>;
     std::string text = cell(cells, name);
-    if (delimiter_ != ',') std::replace(text.begin(), text.end(), ',', '.');
+    if (delimiter_ != ',') std::ranges::replace(text, ',', '.');
     const Milliseconds value(read_number<double>(text).value_or(NAN));
     if (!std::isfinite(value.count()) || value < min || value > max) {
       throw std::invalid_argument(
@@ -105,8 +105,8 @@ class ReplayParser {
 Duration LatencyReplay::delay(std::uint32_t from, std::uint32_t to, Duration sent) const {
   const auto link = by_link.find({from, to});
   const Samples& samples = link != by_link.end() ? link->second : all;
-  const auto later = std::partition_point(samples.begin(), samples.end(),
-                                          [sent](const Sample& one) { return one.sent < sent; });
+  const auto later =
+      std::ranges::partition_point(samples, [sent](const Sample& one) { return one.sent < sent; });
   if (later == samples.begin()) return later->delay;
   const auto earlier = std::prev(later);
   const bool takes_earlier = later == samples.end() || sent - earlier->sent < later->sent - sent;

@@ -38,8 +38,7 @@ std::vector<LatencyRow> split_latency_rows(std::string_view text, const Split& s
 
 std::size_t first_filled_column(const LatencyRow& row) {
   const auto is_filled = [](const std::string& cell) { return !cell.empty(); };
-  return static_cast<std::size_t>(std::find_if(row.cells.begin(), row.cells.end(), is_filled) -
-                                  row.cells.begin());
+  return static_cast<std::size_t>(std::ranges::find_if(row.cells, is_filled) - row.cells.begin());
 }
 
 // The header lists the region with which the next row starts.

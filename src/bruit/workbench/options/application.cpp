@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <ranges>
 
 #include "bruit/text/typed_text.h"
 
@@ -33,10 +34,7 @@ const Application::Command& Application::command_of(Step step) const {
 }
 
 std::vector<std::string> Application::host_names() const {
-  std::vector<std::string> names;
-  names.reserve(hosts.size());
-  for (const ServiceHost& host : hosts) names.push_back(host.name);
-  return names;
+  return {std::from_range, std::views::transform(hosts, &ServiceHost::name)};
 }
 
 std::vector<std::string> Application::environment_of(std::uint32_t host) const {
@@ -44,16 +42,16 @@ std::vector<std::string> Application::environment_of(std::uint32_t host) const {
   const std::vector<std::string>& own = hosts[host].environment;
   std::vector<std::string> variables = environment;
   std::erase_if(variables, [&](const std::string& each) {
-    return std::ranges::count(own, name_of(each), name_of) > 0;
+    return std::ranges::contains(own, name_of(each), name_of);
   });
-  variables.insert(variables.end(), own.begin(), own.end());
+  variables.append_range(own);
   return variables;
 }
 
 std::vector<std::string> Application::users_of_volume(std::string_view name) const {
   std::vector<std::string> users;
   for (const ServiceHost& host : hosts) {
-    if (std::ranges::count(host.volumes, name, &VolumeMount::name) > 0) users.push_back(host.name);
+    if (std::ranges::contains(host.volumes, name, &VolumeMount::name)) users.push_back(host.name);
   }
   return users;
 }

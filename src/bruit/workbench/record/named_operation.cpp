@@ -58,7 +58,7 @@ std::vector<NamedOperation> name_operations(std::span<const Citation> cited, con
       const auto before = std::find_if(std::reverse_iterator(entry), ops.rend(), is_of_process);
       if (before != ops.rend()) first = &*before;
     }
-    if (std::ranges::count(named, last->index, &NamedOperation::index) > 0) continue;
+    if (std::ranges::contains(named, last->index, &NamedOperation::index)) continue;
     named.push_back(
         {.index = last->index,
          .label = citation.label,

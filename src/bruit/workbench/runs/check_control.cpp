@@ -15,7 +15,7 @@ namespace bruit::workbench {
 bool needs_check_control(const TestOptions& options, const ApplicationRecord& record) {
   return record.checks.size() > 1 && record.checks.back().has_passed &&
          !options.environment.application->flags.checks_without_services &&
-         std::ranges::count(options.policy.fails_on, finding_kinds::check_repeated) == 0;
+         !std::ranges::contains(options.policy.fails_on, finding_kinds::check_repeated);
 }
 
 std::optional<CommandRun> run_check_control(TestOptions options, const ApplicationRecord& record,

@@ -28,8 +28,7 @@ namespace {
 // Which of the lost values no strategy could have saved.
 void find_dead(std::optional<SetFullResult>& values, const Simulated& simulated) {
   if (!values) return;
-  std::copy_if(values->lost.begin(), values->lost.end(), std::back_inserter(values->died),
-               simulated.has_died);
+  std::ranges::copy_if(values->lost, std::back_inserter(values->died), simulated.has_died);
 }
 
 class Conclusion {
@@ -214,7 +213,7 @@ class Conclusion {
     if (!conduct.empty()) {
       Edn warnings = to_edn(conduct, options.load.nodes, options.policy.strict);
       if (std::ranges::any_of(conduct, [&](const Finding& each) {
-            return std::ranges::count(options.policy.fails_on, to_string(each.conduct)) > 0;
+            return std::ranges::contains(options.policy.fails_on, to_string(each.conduct));
           })) {
         warnings.get_if<EdnMap>()->set("valid?", false);
       }

@@ -48,8 +48,8 @@ std::vector<SkipReport::Obstacle> SkipReport::obstacles() const {
   std::vector<Obstacle> all;
   all.reserve(prevented_.size());
   for (const auto& [holder, time] : prevented_) all.push_back({holder, time});
-  std::stable_sort(all.begin(), all.end(),
-                   [](const Obstacle& a, const Obstacle& b) { return a.time > b.time; });
+  std::ranges::stable_sort(all,
+                           [](const Obstacle& a, const Obstacle& b) { return a.time > b.time; });
   return all;
 }
 

@@ -124,7 +124,7 @@ void TimedLog::write(std::ostream& out, std::span<const Time> focus) const {
     if (omitted > 0) out << R"({"omitted":)" << std::exchange(omitted, 0) << "}\n";
   };
   for (const Chunk& chunk : chunks_) {
-    const std::string text = std::ranges::count(kept, &chunk) > 0 ? text_of(chunk) : "";
+    const std::string text = std::ranges::contains(kept, &chunk) ? text_of(chunk) : "";
     if (text.empty()) {
       omitted += chunk.lines;
       continue;

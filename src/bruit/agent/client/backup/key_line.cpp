@@ -138,7 +138,7 @@ SavedKey parse_key_line(std::string_view line) {
   if (error) refuse("it is not valid JSON ({})", error.message());
   const json::object& object = parsed.get_object();
   for (const auto& field : object) {
-    if (std::ranges::count(field_names, std::string_view(field.key())) > 0) continue;
+    if (std::ranges::contains(field_names, std::string_view(field.key()))) continue;
     refuse("the field {} is unknown. The fields are {}", json_string(echoed(field.key())),
            fmt::join(field_names, ", "));
   }

@@ -29,8 +29,7 @@ inline bool is_client_success(const Op& op, std::string_view f) {
 
 inline std::uint64_t count_successes(const History& history, std::string_view f) {
   return static_cast<std::uint64_t>(
-      std::count_if(history.ops.begin(), history.ops.end(),
-                    [f](const Op& op) { return is_client_success(op, f); }));
+      std::ranges::count_if(history.ops, [f](const Op& op) { return is_client_success(op, f); }));
 }
 
 struct Call {

@@ -49,14 +49,13 @@ std::vector<std::pair<Atom, Atom>> RealtimeVersions::successions() const {
   for (const Version& version : versions_) {
     if (version.has_ok_writer && !version.value.is_nil()) written.push_back(version);
   }
-  std::stable_sort(written.begin(), written.end(),
-                   [](const Version& a, const Version& b) { return a.last_begin < b.last_begin; });
+  std::ranges::stable_sort(
+      written, [](const Version& a, const Version& b) { return a.last_begin < b.last_begin; });
   std::vector<std::pair<Atom, Atom>> pairs;
   for (const Version& older : versions_) {
     if (older.value.is_nil()) continue;
-    auto newer = std::partition_point(written.begin(), written.end(), [&](const Version& each) {
-      return each.last_begin <= older.first_end;
-    });
+    auto newer = std::ranges::partition_point(
+        written, [&](const Version& each) { return each.last_begin <= older.first_end; });
     // A version that begins after `horizon` already follows one of the successors found.
     for (OpPlace horizon = no_op; newer != written.end() && newer->last_begin <= horizon; ++newer) {
       if (newer->value == older.value) continue;
@@ -69,8 +68,8 @@ std::vector<std::pair<Atom, Atom>> RealtimeVersions::successions() const {
 
 bool RealtimeVersions::precedes(Atom before, Atom after) const {
   const auto find = [this](Atom value) {
-    return std::find_if(versions_.begin(), versions_.end(),
-                        [value](const Version& each) { return each.value == value; });
+    return std::ranges::find_if(versions_,
+                                [value](const Version& each) { return each.value == value; });
   };
   const auto older = find(before);
   const auto newer = find(after);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <ranges>
 #include <string_view>
 #include <utility>
 
@@ -36,9 +37,7 @@ bool tells_of_assertion(const Remarks::Example& example) {
 template <typename Describe>
 std::string describe_examples(const Remarks::Kind& kind, std::size_t shown_max,
                               const Describe& describe) {
-  std::vector<Remarks::Example> examples;
-  examples.reserve(kind.examples.size());
-  for (const auto& entry : kind.examples) examples.push_back(entry.second);
+  std::vector<Remarks::Example> examples(std::from_range, std::views::values(kind.examples));
   workbench::sort_by(
       examples, [](const auto& each) { return std::pair(tells_of_assertion(each), each.runs); },
       std::greater());
@@ -106,9 +105,8 @@ std::string describe_ignored(const workbench::SearchSummary& summary) {
   }
   if (parts.empty()) return {};
   std::string text = fmt::format("Ignored: {}.\n", workbench::enumerate(parts, parts.size()));
-  std::vector<workbench::SearchSummary::Ignored> failures;
-  failures.reserve(summary.ignored_failures.size());
-  for (const auto& entry : summary.ignored_failures) failures.push_back(entry.second);
+  std::vector<workbench::SearchSummary::Ignored> failures(
+      std::from_range, std::views::values(summary.ignored_failures));
   workbench::sort_by(failures, &workbench::SearchSummary::Ignored::runs, std::greater());
   for (const auto& [kind, gist, runs, faults] : failures) {
     const std::vector<std::string> names(faults.begin(), faults.end());

@@ -22,7 +22,7 @@ inline std::vector<AgedEntry> to_entries(const std::vector<Item>& items, Time no
   std::vector<AgedEntry> entries;
   entries.reserve(items.size());
   for (const Item& item : items) entries.push_back({item.entry, now - item.born, item.link});
-  std::sort(entries.begin(), entries.end(), [](const AgedEntry& a, const AgedEntry& b) {
+  std::ranges::sort(entries, [](const AgedEntry& a, const AgedEntry& b) {
     return std::tie(a.entry.origin, a.entry.sequence) < std::tie(b.entry.origin, b.entry.sequence);
   });
   return entries;

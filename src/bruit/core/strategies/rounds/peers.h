@@ -126,7 +126,7 @@ class Peers {
   void expect_agreement(NodeId node, Time sent_by);
   void on_agreement(NodeId node) { entry(node).agreement_due = timing::never; }
   void request(NodeId node) {
-    if (node != self() && std::ranges::count(requests_, node) == 0) requests_.push_back(node);
+    if (node != self() && !std::ranges::contains(requests_, node)) requests_.push_back(node);
   }
   // Has a request sent to `node`, at most once per timeout.
   void check(NodeId node, Time now);

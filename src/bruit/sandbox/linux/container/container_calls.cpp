@@ -10,6 +10,7 @@
 
 #include <array>
 #include <climits>
+#include <ranges>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
@@ -230,9 +231,7 @@ const ContainerRules& container_rules() {
 }  // namespace
 
 std::vector<long> container_calls() {
-  std::vector<long> numbers;
-  for (const auto& rule : container_rules()) numbers.push_back(rule.first);
-  return numbers;
+  return {std::from_range, std::views::keys(container_rules())};
 }
 
 std::optional<Next> handle_container_call(Machine& machine, Thread& thread) {

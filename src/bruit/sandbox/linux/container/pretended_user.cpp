@@ -20,7 +20,7 @@ long PretendedUser::change(Triple PretendedUser::* kind, std::span<const id_t> a
     const id_t id = arguments[index];
     if (id == unchanged && is_single) return -EINVAL;
     if (id == unchanged) continue;
-    if (!is_privileged() && std::ranges::count(before, id) == 0) return -EPERM;
+    if (!is_privileged() && !std::ranges::contains(before, id)) return -EPERM;
     after.at(is_single ? effective : index) = id;
   }
   if (is_single && is_privileged()) after.fill(after[effective]);

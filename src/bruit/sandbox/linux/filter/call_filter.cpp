@@ -109,7 +109,7 @@ class FilterBuilder {
   // The search is binary, because Linux runs a new filter once for each number.
   static void add_search(std::span<const Range> ranges, FilterCode& code) {
     if (ranges.size() == 1) {
-      code.insert(code.end(), ranges.front().code.begin(), ranges.front().code.end());
+      code.append_range(ranges.front().code);
       return;
     }
     const std::size_t middle = ranges.size() / 2;
@@ -167,7 +167,7 @@ std::vector<std::uint32_t> actions_of_classes() {
 void stop_at_ends_of_prologues(std::vector<std::uint32_t>& actions) {
   const std::vector<long> unseen = unseen_calls_of_prologues();
   for (long number = 0; number < std::ssize(actions); ++number) {
-    if (actions[number] != SECCOMP_RET_ALLOW || std::ranges::count(unseen, number) > 0) continue;
+    if (actions[number] != SECCOMP_RET_ALLOW || std::ranges::contains(unseen, number)) continue;
     actions[number] = SECCOMP_RET_TRACE | quiet_call;
   }
 }
@@ -194,7 +194,7 @@ std::vector<sock_filter> make_call_filter(const LaunchOptions& options) {
     // The arguments decide whether the rules need to see these calls.
     constexpr std::array<long, 3> by_arguments{SYS_ioctl, SYS_mmap, SYS_fcntl};
     for (const HostRule& rule : host_rules(options.has_network)) {
-      if (std::ranges::count(by_arguments, rule.number) == 0) filter.stop_at(rule.number);
+      if (!std::ranges::contains(by_arguments, rule.number)) filter.stop_at(rule.number);
     }
     filter.stop_at_shared_mapping();
   }

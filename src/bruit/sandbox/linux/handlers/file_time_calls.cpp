@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <fstream>
+#include <ranges>
 #include <sstream>
 #include <unordered_map>
 
@@ -285,9 +286,7 @@ const FileTimeRules& file_time_rules() {
 }  // namespace
 
 std::vector<long> file_time_calls() {
-  std::vector<long> numbers;
-  for (const auto& rule : file_time_rules()) numbers.push_back(rule.first);
-  return numbers;
+  return {std::from_range, std::views::keys(file_time_rules())};
 }
 
 AfterCall date_files(Machine& machine, Thread& thread) {

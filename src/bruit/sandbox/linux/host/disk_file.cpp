@@ -413,7 +413,7 @@ void DiskFile::restore_page(off_t offset, const Tear& tear, const Descriptor& ou
 std::optional<DiskLoss> DiskFile::cut_power(const std::string& path, const PowerCut& cut,
                                             Time now) {
   BRUIT_CHECK(0 <= zeros_from_ && zeros_from_ <= durable_length_);
-  if (!has_lost_length_ && std::ranges::count(cut.spared, path) > 0) return std::nullopt;
+  if (!has_lost_length_ && std::ranges::contains(cut.spared, path)) return std::nullopt;
   const Tear tear(has_lost_length_ ? std::nullopt : cut.tear, path);
   Damage damage{.length_before = length()};
   damage.length = tear.length(durable_length_, earlier_lengths_, damage.length_before);

@@ -42,7 +42,7 @@ Next answer_terminal_request(Machine& machine, Thread& thread) {
   const Tracee& tracee = thread.tracee;
   if (tracee.number() != SYS_ioctl || !poses_as_terminal(machine, tracee)) return Next::run;
   const auto request = static_cast<std::uint32_t>(tracee.arg(1));
-  if (std::ranges::count(terminal_requests(), request) == 0) return Next::run;
+  if (!std::ranges::contains(terminal_requests(), request)) return Next::run;
   const std::size_t size = request == TIOCGWINSZ ? sizeof(winsize)
                            : request == TCGETS   ? terminal_settings_size
                                                  : terminal_settings_2_size;

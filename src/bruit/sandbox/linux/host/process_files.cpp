@@ -63,7 +63,7 @@ std::optional<Task> task_named(Machine& machine, const Thread& reader, const std
   for (const Thread& thread : machine.threads) {
     if (!thread.has_ended && thread.tracee.tid() == id) return Task{thread.process->pid, id};
   }
-  const bool exists = id == ::getpid() || std::ranges::count(listed_processes(machine), id) > 0;
+  const bool exists = id == ::getpid() || std::ranges::contains(listed_processes(machine), id);
   return exists ? std::optional(Task{id, id}) : std::nullopt;
 }
 
@@ -299,7 +299,7 @@ std::optional<std::string> task_file(const Machine& machine, const Task& task,
   if (name == "children") return children_file(machine, task);
   constexpr std::array<std::string_view, 5> of_state{"stat", "status", "statm", "smaps",
                                                      "smaps_rollup"};
-  if (std::ranges::count(of_state, name) == 0) return std::nullopt;
+  if (!std::ranges::contains(of_state, name)) return std::nullopt;
   const StatFields stat(machine, task);
   if (!stat.exists()) return std::nullopt;
   if (name == "stat") return stat.line();
@@ -319,8 +319,7 @@ std::optional<std::string> process_file(Machine& machine, const Thread& reader,
   std::optional<Task> task = task_named(machine, reader, parts[2]);
   if (!task) return std::nullopt;
   if (is_of_thread) task->thread = machine.ids.to_real(id_named(parts[4]));
-  if (std::ranges::count(threads_of(machine, task->process), task->thread) == 0)
-    return std::nullopt;
+  if (!std::ranges::contains(threads_of(machine, task->process), task->thread)) return std::nullopt;
   task->is_reader = task->thread == reader.tracee.tid();
   return task_file(machine, *task, parts.back());
 }

@@ -108,7 +108,7 @@ std::optional<std::vector<std::string>> records_for(const std::vector<HostsEntry
                       bytes_of(htonl(dns_seconds_to_live)) + dns_word(data.size()) + data);
   };
   for (const auto& [address, names] : entries) {
-    if (std::ranges::count(names, question.name, folded_name) > 0) {
+    if (std::ranges::contains(names, question.name, folded_name)) {
       offer(address.is_ipv6 ? ns_t_aaaa : ns_t_a, ip_bytes(address, address.is_ipv6));
     }
     if (question.name == reverse_name_of(address)) offer(ns_t_ptr, encoded_name(names.front()));
@@ -140,7 +140,7 @@ std::vector<HostsEntry> hosts_entries(const NetworkOptions& network) {
   for (std::uint32_t host = 0; host < network.names.size(); ++host) {
     std::vector<std::string> names{network.names[host]};
     if (host < network.aliases.size()) {
-      names.insert(names.end(), network.aliases[host].begin(), network.aliases[host].end());
+      names.append_range(network.aliases[host]);
     }
     entries.push_back({{.ip = network.subnet.ip_of_host(host)}, std::move(names)});
   }

@@ -175,7 +175,7 @@ void Network::unbind(const Socket& socket) {
 bool Network::forward(const Socket& socket, SocketAddress& to) {
   const auto port = std::ranges::find(options_.ports, to.port, &PublishedPort::port);
   if (port == options_.ports.end() || port->host == socket.host || !is_loopback(to) ||
-      std::ranges::count(options_.containers, socket.host) > 0 || to == name_server_address ||
+      std::ranges::contains(options_.containers, socket.host) || to == name_server_address ||
       !bound_at(socket.host, socket.protocol, to).empty() ||
       (to.is_ipv6 && !bound_at(socket.host, socket.protocol, {loopback_ip, to.port}).empty())) {
     return false;

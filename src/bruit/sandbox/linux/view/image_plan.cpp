@@ -202,7 +202,7 @@ class ImagePlanner : PlanBuilder {
     if (!entries) return;
     std::erase_if(*entries, [&](const TreeEntry& each) {
       const std::string top = tree.top + "/" + each.path.substr(0, each.path.find('/'));
-      return has_mount_in(top) || std::ranges::count(network_files, top) > 0;
+      return has_mount_in(top) || std::ranges::contains(network_files, top);
     });
     const TreeCopy copy(*std::move(entries));
     add("cannot fill the volume at " + tree.top, [copy, from = tree.held, upper = tree.upper] {

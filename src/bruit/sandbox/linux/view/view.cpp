@@ -132,8 +132,8 @@ const Image::Mount* View::mount_of(const std::string& path) const {
 
 bool View::is_mount_point(const std::string& path) const {
   const Image::Mount* const mount = mount_of(path);
-  return (mount != nullptr && mount->target == path) || std::ranges::count(volumes_, path) > 0 ||
-         std::ranges::count(network_files_, path) > 0;
+  return (mount != nullptr && mount->target == path) || std::ranges::contains(volumes_, path) ||
+         std::ranges::contains(network_files_, path);
 }
 
 bool View::is_on_one_mount(const std::string& first, const std::string& second) const {
@@ -176,7 +176,7 @@ bool View::covers(const std::string& path) const {
 }
 
 bool View::is_on_disk(const std::string& path) const {
-  return covers(path) && !caches_.contain(path) && std::ranges::count(network_files_, path) == 0;
+  return covers(path) && !caches_.contain(path) && !std::ranges::contains(network_files_, path);
 }
 
 bool View::has_own_file(const std::string& path) const {
@@ -275,7 +275,7 @@ void View::add_changes(const std::string& directory, std::vector<Change>& change
   std::ranges::sort(entries);
   for (const std::filesystem::path& entry : entries) {
     const std::string path = directory + "/" + entry.filename().string();
-    if (!covers(path) || std::ranges::count(layers_, path, &ViewPlan::Layer::top) > 0) continue;
+    if (!covers(path) || std::ranges::contains(layers_, path, &ViewPlan::Layer::top)) continue;
     changes.push_back({path, !S_ISDIR(status_at(entry).st_mode) || hides_lower_directory(entry) ||
                                  is_in_joined_tree(path)});
     if (!changes.back().is_replaced) add_changes(path, changes);

@@ -107,15 +107,15 @@ bool is_answered_from_key(long number) {
       "getpid getppid gettid getrandom getcpu sched_getaffinity sysinfo uname clock_gettime "
       "clock_getres gettimeofday time rt_sigaction getuid geteuid getresuid getgid getegid "
       "getresgid getgroups");
-  return std::ranges::count(calls, number) > 0;
+  return std::ranges::contains(calls, number);
 }
 
 // It sets the pointer to the thread's own data, or glibc asks for shadow stacks.
 bool is_usual_processor_setting(const Tracee& call) {
   constexpr std::array<int, 3> usual{0x1002, 0x3001, 0x5005};  // ARCH_SET_FS, and two of status
   static const std::vector<long> numbers = numbers_of_calls("arch_prctl");
-  return std::ranges::count(numbers, call.number()) > 0 &&
-         std::ranges::count(usual, call.int_arg(0)) > 0;
+  return std::ranges::contains(numbers, call.number()) &&
+         std::ranges::contains(usual, call.int_arg(0));
 }
 
 }  // namespace

@@ -347,7 +347,7 @@ void KeyChecker::finish(core::Time now, MemberChecker::Report& report) {
       violated(Invariant::no_loss, nodes[0], number, "and all other members end without it");
     }
   }
-  report.findings.insert(report.findings.end(), findings_.begin(), findings_.end());
+  report.findings.append_range(findings_);
   for (const auto& [exception, numbers] : excused_) {
     report.exceptions[static_cast<std::size_t>(exception)] = numbers.size();
   }

@@ -114,7 +114,7 @@ void KeyChecker::check_touch_of_dropped(std::uint32_t node, Number touch, bool h
   if (!lost.is_acknowledged || may_have_passed(lost, now_)) return;
   const bool is_late =
       may_have_expired(held.copy, *lost.target, lost.acknowledged_at, touch_patience);
-  const bool is_out_of_reach = std::ranges::count(held.others, lost.member) == 0 ||
+  const bool is_out_of_reach = !std::ranges::contains(held.others, lost.member) ||
                                machines_[lost.node].forgot_at >= lost.issued_at;
   if (has_dropped_early || is_late || is_out_of_reach) {
     excused_[Exception::key_touch_lost].insert(touch);

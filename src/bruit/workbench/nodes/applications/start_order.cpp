@@ -29,8 +29,8 @@ void StartOrder::update_starts() {
     core::Time start{};
     for (std::uint32_t other = step_host + 1; other < hosts_.size(); ++other) {
       const std::string& service = application_.hosts[other].service;
-      if (host != step_host && std::ranges::count(own.dependencies, service) == 0) continue;
-      const core::Time since = std::ranges::count(own.started_dependencies, service) > 0
+      if (host != step_host && !std::ranges::contains(own.dependencies, service)) continue;
+      const core::Time since = std::ranges::contains(own.started_dependencies, service)
                                    ? hosts_[other].started_at
                                    : hosts_[other].ready_at;
       start = std::max(start, since == core::Time::max() ? since : since + usual_start_time);
@@ -41,7 +41,7 @@ void StartOrder::update_starts() {
 
 bool StartOrder::is_start_awaited(std::uint32_t host) const {
   return std::ranges::any_of(application_.hosts, [&](const ServiceHost& other) {
-    return std::ranges::count(other.started_dependencies, application_.hosts[host].service) > 0;
+    return std::ranges::contains(other.started_dependencies, application_.hosts[host].service);
   });
 }
 

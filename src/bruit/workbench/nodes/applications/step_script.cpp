@@ -24,7 +24,7 @@ struct ScriptCommand {
 };
 
 bool is_word_among(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::count(words, word) > 0;
+  return std::ranges::contains(words, word);
 }
 
 // Finds the commands that line breaks, `;` and `&&` separate.

@@ -50,7 +50,7 @@ std::vector<std::string> bin_words(const std::string& bin,
   std::istringstream text(is_existing_file(bin) ? "" : bin);
   for (std::string word; text >> word;) words.push_back(word);
   if (words.empty()) words.push_back(bin);
-  words.insert(words.end(), arguments.begin(), arguments.end());
+  words.append_range(arguments);
   return words;
 }
 

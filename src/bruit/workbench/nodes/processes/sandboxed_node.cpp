@@ -31,7 +31,7 @@ void SandboxedNode::run(sandbox::Sandbox::Nanos now) { sandbox_->run(now_ = now)
 
 bool SandboxedNode::is_computing() const {
   const auto& incidents = sandbox_->incidents();
-  return std::any_of(incidents.begin(), incidents.end(), [](const sandbox::Incident& each) {
+  return std::ranges::any_of(incidents, [](const sandbox::Incident& each) {
     return each.kind == sandbox::Incident::Kind::polls ||
            each.kind == sandbox::Incident::Kind::interrupted;
   });

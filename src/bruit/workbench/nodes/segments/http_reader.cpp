@@ -59,7 +59,7 @@ class MessageParser final : public http::basic_parser<IsRequest> {
     if (name == http::field::set_cookie) {
       message.cookies.emplace_back(value.data(), std::min(value.size(), value.find(';')));
     }
-    if (std::ranges::count(fields_of_protocol, name) > 0) return;
+    if (std::ranges::contains(fields_of_protocol, name)) return;
     add_values(value);
     add_values(" ");
   }

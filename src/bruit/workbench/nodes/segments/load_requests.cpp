@@ -67,7 +67,7 @@ void LoadRequests::take_requests(Connection& connection, const sandbox::WirePack
         .connection = packet.connection,
         .order = packet.order,
         .sent = packet.sent,
-        .only_reads = std::ranges::count(writing_methods, request->method) == 0,
+        .only_reads = !std::ranges::contains(writing_methods, request->method),
         .is_too_large = request->bytes.empty(),
         .needs_previous_reply =
             reply && needs_reply(*request, *reply, latest_values_, !requests_.back().only_reads)};

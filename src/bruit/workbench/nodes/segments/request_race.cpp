@@ -11,7 +11,7 @@ namespace {
 // Conflict, Precondition Failed, Too Many Requests and Service Unavailable.
 bool asks_for_retry(unsigned status) {
   constexpr std::array statuses{409U, 412U, 429U, 503U};
-  return std::ranges::count(statuses, status) > 0;
+  return std::ranges::contains(statuses, status);
 }
 
 LoadRequest with_repeat(LoadRequest request, const std::optional<OwnRequest>& repeat) {

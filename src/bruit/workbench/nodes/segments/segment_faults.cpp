@@ -162,7 +162,7 @@ void SegmentFaults::follow_rest(const sandbox::WirePacket& packet, Duration idle
     return;
   }
   if (phase_ != Phase::rest || !packet.is_from_server || idle < idle_min) return;
-  if (std::ranges::count(seen_.closing_links, link) == 0) seen_.closing_links.push_back(link);
+  if (!std::ranges::contains(seen_.closing_links, link)) seen_.closing_links.push_back(link);
   if (repeat_.value().link != link || has_held_fin()) return;
   closed_connection_ = packet.connection;
   plan.is_held = true;

@@ -82,7 +82,7 @@ class IgnoredWriteFinder {
     const auto found = acknowledged_.find(read.key());
     if (found == acknowledged_.end()) return {};
     const auto& writes = found->second;
-    return {writes.begin(), std::partition_point(writes.begin(), writes.end(), [&](auto& write) {
+    return {writes.begin(), std::ranges::partition_point(writes, [&](auto& write) {
               return write.call->precedes(*read.call);
             })};
   }

@@ -45,8 +45,8 @@ bool MessageFlow::has_chain(std::uint32_t from, Duration since, std::uint32_t to
                             Duration until) const {
   std::vector<Time> informed_at(first_received_.size(), Time::max());
   informed_at[from] = zero_ + since;
-  auto next = std::partition_point(deliveries_.begin(), deliveries_.end(),
-                                   [&](const auto& each) { return each.received < zero_ + since; });
+  auto next = std::ranges::partition_point(
+      deliveries_, [&](const auto& each) { return each.received < zero_ + since; });
   for (; next != deliveries_.end() && next->received <= zero_ + until; ++next) {
     if (next->sent < informed_at[next->from]) continue;
     if (next->to == to) return true;

@@ -108,7 +108,7 @@ long answer_for_interface(const Machine& machine, const Tracee& tracee, std::uin
 
 std::optional<Next> on_socket_ioctl(Machine& machine, Thread& thread) {
   const auto request = static_cast<std::uint32_t>(thread.tracee.arg(1));
-  if (std::ranges::count(queue_requests, request) > 0) {
+  if (std::ranges::contains(queue_requests, request)) {
     return on_virtual_socket<measure_queue>(machine, thread).value_or(Next::run);
   }
   // Linux would apply any other request of this range, such as SIOCETHTOOL, to the real interfaces.
@@ -116,7 +116,7 @@ std::optional<Next> on_socket_ioctl(Machine& machine, Thread& thread) {
   if (request < SIOCADDRT || request > last_device_request) return std::nullopt;
   const FileKind kind = open_file_of(machine, thread, thread.tracee.int_arg(0)).kind;
   if (kind != FileKind::socket) return Next::run;
-  if (std::ranges::count(interface_requests, request) == 0) {
+  if (!std::ranges::contains(interface_requests, request)) {
     const std::string name = request == SIOCETHTOOL ? "SIOCETHTOOL" : std::to_string(request);
     machine.note(Incident::Kind::remark, "could not use ioctl() with request " + name +
                                              ", which the virtual interfaces lack");
@@ -131,7 +131,7 @@ std::vector<HostRule> socket_ioctl_rules() { return {{SYS_ioctl, on_socket_ioctl
 
 std::vector<std::uint32_t> socket_ioctl_requests() {
   std::vector requests(queue_requests.begin(), queue_requests.end());
-  requests.insert(requests.end(), interface_requests.begin(), interface_requests.end());
+  requests.append_range(interface_requests);
   return requests;
 }
 
