@@ -79,9 +79,9 @@ std::string read_bytes(const json::object& object, const std::string& name, std:
 
 // Returns nothing if the field is absent or null. Some tools write every number with a fraction or
 // an exponent.
-std::optional<std::int64_t> read_number(const json::object& object, std::string_view name,
-                                        std::int64_t least, std::int64_t most,
-                                        std::string_view meaning) {
+std::optional<std::int64_t> read_bounded(const json::object& object, std::string_view name,
+                                         std::int64_t least, std::int64_t most,
+                                         std::string_view meaning) {
   const json::value* const value = object.if_contains(name);
   if (value == nullptr || value->is_null()) return std::nullopt;
   boost::system::error_code error;
@@ -143,7 +143,7 @@ SavedKey parse_key_line(std::string_view line) {
            fmt::join(field_names, ", "));
   }
   if (count_fields(line) != object.size()) refuse("a field is given twice");
-  const auto database = read_number(object, "db", 0, database_count - 1, "a number from 0 to 15");
+  const auto database = read_bounded(object, "db", 0, database_count - 1, "a number from 0 to 15");
   if (!database)
     refuse(
         "the field \"db\" is missing. The output of `list --json` is not an export, because it has "
@@ -151,7 +151,7 @@ SavedKey parse_key_line(std::string_view line) {
   return {.database = static_cast<int>(*database),
           .key = read_bytes(object, "key", key_bytes_max),
           .value = read_bytes(object, "value", value_bytes_max),
-          .expires_at_ms = read_number(
+          .expires_at_ms = read_bounded(
               object, "expires_at_ms", deadline_min, deadline_max,
               "a whole number of milliseconds since 1970, not of seconds, such as 1798761600000")};
 }
