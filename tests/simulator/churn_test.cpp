@@ -279,6 +279,25 @@ class DailyLog final : public EventLog {
   }
 };
 
+// An idle cluster notices the loss of its hub only with the next value.
+constexpr Duration latency_with_failover = 3s;
+
+TEST(Churn, ARootByFailoverServesAMemberThatHasReturnedWhileTheClusterWasIdle) {
+  for (std::uint64_t seed = 0; seed < 5; ++seed) {
+    SimulationOptions options = six_nodes(seed, true);
+    options.test.load.time_limit = 601s;
+    options.expectations.calm_latency = latency_with_failover;
+    const SimulationResult result = simulate(with_schedule(options, R"(
+        10s kill n0
+        20s move n0
+        20s join n0
+        100s client 3 broadcast
+        400s remove n2 by n3
+        600s client 3 broadcast)"));
+    EXPECT_EQ(result.invariants.total(), 0U) << "seed " << seed << ": " << describe_failure(result);
+  }
+}
+
 TEST(ChurnSlow, AWeekLeavesRostersAndMessagesBounded) {
   SimulationOptions options = six_nodes(0, true);
   options.test.load.time_limit = 7 * 24h;
@@ -288,8 +307,7 @@ TEST(ChurnSlow, AWeekLeavesRostersAndMessagesBounded) {
   options.strategy.rounds.retention.horizon = 3h;
   options.only_invariants = true;
   options.expectations.idle_rate = 1;
-  // The cluster is idle during most changes, so the next value may have to wait for the sweep.
-  options.expectations.calm_latency = core::convergence_bound(options.strategy.rounds, 6, 1);
+  options.expectations.calm_latency = latency_with_failover;
   DailyLog log;
   const SimulationResult result = simulate(options, &log);
   EXPECT_EQ(result.invariants.total(), 0U) << describe_failure(result);
