@@ -150,13 +150,14 @@ find_program() {
 # --- packages ---------------------------------------------------------------------------------------
 
 # package_lines PURPOSE...: the lines of scripts/packages for these purposes, as "names|minimum|description".
+# $package_list may name another file of that form.
 package_lines() {
   local purposes=" $* " purpose names minimum description
   while IFS='|' read -r purpose names minimum description; do
     purpose=${purpose// /}
     [[ -z $purpose || $purpose == '#'* || $purposes != *" $purpose "* ]] && continue
     printf '%s|%s|%s\n' "${names// /}" "${minimum// /}" "${description# }"
-  done < "$root/scripts/packages"
+  done < "${package_list:-$root/scripts/packages}"
 }
 
 # missing_packages PURPOSE...: "names|minimum" for each of those lines of which no alternative is installed in the
@@ -314,6 +315,24 @@ link_program() {
     fi
   done
   fail "not found: $name. Install it, or add it to the PATH."
+}
+
+# link_postgresql DIRECTORY: links the server's programs and psql. Root runs PostgreSQL as nobody, who cannot enter a
+# directory such as /root. In that case the package is copied to a temporary directory, which later runs reuse.
+link_postgresql() {
+  local package=$root/build/unpacked/postgresql-15 bin=usr/lib/postgresql/15/bin copy=$root/build/postgresql-copy name
+  if ((EUID == 0)) && [[ -d $package ]] && ! setpriv --reuid nobody test -x "$package/$bin/postgres"; then
+    if [[ ! -O $copy ]]; then
+      ln -sfn "$(mktemp -d -t bruit-postgresql.XXXXXX)" "$copy"
+      say "the user nobody cannot reach $root, so PostgreSQL is copied to $(readlink "$copy")"
+    fi
+    cp -ru "$package/." "$copy"
+    package=$(readlink "$copy")
+    chmod -R a+rX "$package"
+  fi
+  for name in postgres initdb pg_ctl; do link_program "$1" "$name" "$package/$bin/$name" "$name"; done
+  # Those in /usr/bin are slow wrappers in Perl.
+  for name in psql pg_isready; do link_program "$1" "$name" "/$bin/$name" "$name"; done
 }
 
 # install_npm_packages SOURCE PREFIX DESCRIPTION: installs the versions of the lock file in SOURCE below PREFIX.

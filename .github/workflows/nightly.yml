@@ -117,7 +117,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: [check-servers, check-applications, check-model, check-arm64]
+        script: [check-servers, check-applications, check-stacks, check-model, check-arm64]
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
       - uses: actions/checkout@v7
