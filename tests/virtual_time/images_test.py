@@ -119,6 +119,14 @@ class Containers(ImageCase):
         self.assertEqual(["[bruit: the health check passed]" in self.output(host)
                           for host in ("s", "bare", "unchecked")], [True, True, False])
 
+    def test_a_health_check_that_is_one_text_runs_in_the_shell_of_the_image(self):
+        self.make_image(Shell=["env", "IN_SHELL=1", "sh", "-c"], Healthcheck={"Test": ["CMD-SHELL", "[ $IN_SHELL ]"]})
+        self.write({"own": self.shell(STAY[1:]), "text": self.shell(STAY[1:], healthcheck="[ $IN_SHELL ]"),
+                    "words": self.shell(STAY[1:], healthcheck=["sh", "-c", "[ ! $IN_SHELL ]"])})
+        self.run_application()
+        for host in "own", "text", "words":
+            self.assertIn("[bruit: the health check passed]", self.output(host))
+
     def test_the_steps_run_in_an_image(self):
         self.make_image({"only-here": "here\n"})
         self.put("test.sh", "cat /only-here /prepared note $BRUIT_DIR/note; id -u")

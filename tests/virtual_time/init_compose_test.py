@@ -184,6 +184,23 @@ class Runs(ComposeCase, ImageCase):
             self.assertIn("own: `healthcheck`, because no service waits", self.said)
             self.assertEqual(self.said_by("later"), ["started"])
 
+    def test_a_health_check_and_a_command_use_the_shell_of_the_dockerfile(self) -> None:
+        shell = ["/bin/bash", "-o", "pipefail", "-c"]
+        self.put("Dockerfile", f"FROM x AS base\nHEALTHCHECK CMD [[ -d / ]]\nSHELL {json.dumps(shell)}\n"
+                               "FROM base\nCMD [[ -d / ]] && sleep 1d\n")
+        for flags in [], ["--images"]:
+            self.run_project("""
+                services:
+                  own: {build: .}
+                  text: {build: ., healthcheck: {test: "[[ -d / ]]"}}
+                  list: {build: ., healthcheck: {test: [CMD-SHELL, "[[ -d ${ROOT:-/} ]]"]}}
+                  later:
+                    image: a
+                    command: sh -c 'echo started; sleep 1d'
+                    depends_on: {own: &ok {condition: service_healthy}, text: *ok, list: *ok}
+                """, *flags, Shell=shell, Healthcheck={"Test": ["CMD-SHELL", "[[ -d / ]]"]})
+            self.assertEqual(self.said_by("later"), ["started"])
+
     def test_a_plain_dependency_waits_only_for_the_start(self) -> None:
         for flags in [], ["--images"]:
             self.run_project("""

@@ -43,7 +43,7 @@ class InitImages(InitCase):
                     "environment": {"OF_SHELL": {"expand": "${OF_SHELL}"}}},
             "tagged": {"image": "shop/tagged:1", "healthcheck": False, "depends-on": ["API"]},
             "db": {"image": "postgres:16", "prepare": True, "command": ["-c", "fsync=on"],
-                   "healthcheck": ["sh", "-c", "pg_isready"]},
+                   "healthcheck": ["CMD-SHELL", "pg_isready"]},
             "replica": {"image": "postgres:16", "healthcheck": False, "depends-on": {"db": "started"}},
             "client": {"image": "postgres:16", "command": ["psql"], "once": True},
             "cache": {"image": "redis", "healthcheck": False}})

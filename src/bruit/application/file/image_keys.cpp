@@ -99,15 +99,16 @@ void read_image_health_check(const TextValues& values, const toml::key& key, con
     if (!truth_of(key, node)) words.emplace();
   } else if (node.is_array()) {
     words = image_words_of(values, key, node);
-    if (!words->empty() && words->front().starts_with("CMD")) {
+    if (!words->empty() && words->front().starts_with("CMD") &&
+        (words->front() != shell_keyword || words->size() == 1)) {
       refuse_entry(key,
                    "begins with a keyword of Compose. Write only the words of the command, or "
                    "one text for the shell");
     }
-    host.health_check = join_words(image_words_of(TextValues(nullptr), key, node));
+    host.health_check = join_words(with_shell(image_words_of(TextValues(nullptr), key, node), {}));
   } else {
     host.health_check = values.command_of(key, node);
-    words = {"/bin/sh", "-c", host.health_check};
+    words = {std::string(shell_keyword), host.health_check};
   }
 }
 

@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <variant>
 
+#include "bruit/application/init/shell_text.h"
 #include "bruit/basics/excerpt.h"
 #include "bruit/maelstrom/json.h"
 
@@ -47,9 +48,7 @@ std::vector<std::string> texts_in(const boost::json::value& object, std::string_
 std::vector<std::string> health_check_in(const boost::json::value& settings) {
   std::vector<std::string> words = texts_in(field_in(settings, "Healthcheck"), "Test");
   if (words.size() < 2) return {};
-  const bool needs_shell = words.front() == "CMD-SHELL";
-  words.erase(words.begin());
-  if (needs_shell) words.insert(words.begin(), {"/bin/sh", "-c"});
+  if (words.front() != shell_keyword) words.erase(words.begin());
   return words;
 }
 
@@ -69,11 +68,13 @@ ImageConfiguration parse_image_configuration(std::string_view json) {
                                    .entrypoint = texts_in(settings, "Entrypoint"),
                                    .command = texts_in(settings, "Cmd"),
                                    .health_check = health_check_in(settings),
+                                   .shell = texts_in(settings, "Shell"),
                                    .environment = texts_in(settings, "Env"),
                                    .volumes = {},
                                    .user = text_in(settings, "User"),
                                    .directory = text_in(settings, "WorkingDir"),
                                    .stop_signal = text_in(settings, "StopSignal")};
+  if (configuration.shell.empty()) configuration.shell = {"/bin/sh", "-c"};
   if (const auto* const volumes = field_in(settings, "Volumes").if_object()) {
     for (const auto& volume : *volumes) {
       configuration.volumes.push_back(checked_text(volume.key(), "Volumes"));

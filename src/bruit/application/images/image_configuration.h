@@ -1,5 +1,5 @@
 // ImageConfiguration: what bruit reads of the JSON that config.md of the OCI image specification
-// describes, and of Docker's `Healthcheck`.
+// describes, and of Docker's `Healthcheck` and `Shell`.
 #pragma once
 
 #include <string>
@@ -14,7 +14,8 @@ struct ImageConfiguration {
   std::vector<std::string> layers;  // the digests of the uncompressed layers, as "sha256:..."
   std::vector<std::string> entrypoint;
   std::vector<std::string> command;
-  std::vector<std::string> health_check;  // its words; empty if it has none
+  std::vector<std::string> health_check;  // its words, as with_shell() takes them; may be empty
+  std::vector<std::string> shell;         // the words before a command that is one text
   std::vector<std::string> environment;   // NAME=value
   std::vector<std::string> volumes;
   std::string user;

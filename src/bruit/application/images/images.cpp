@@ -76,6 +76,7 @@ void complete_commands(workbench::ServiceHost& host, const ImageConfiguration& c
   if (image.command().empty()) throw std::runtime_error("it has no command. Give the service one");
   if (!image.health_check)
     image.health_check = host.is_job ? workbench::HostImage::Words() : configuration.health_check;
+  image.health_check = with_shell(*image.health_check, configuration.shell);
   if (host.health_check.empty()) host.health_check = join_words(*image.health_check);
   if (!image.prepares_by_start) image.prepares_by_start = is_database_server(host, configuration);
   if (image.stop_signal == 0 && !configuration.stop_signal.empty()) {
@@ -125,10 +126,10 @@ std::optional<std::string> obstacle_to_images(const std::string& project) {
   const auto obstacle = sandbox::private_files_obstacle({project});
   if (!obstacle) return std::nullopt;
   return fmt::format(
-      "{}. They need mount namespaces, and for an ordinary user Linux 6.6. In Docker, add "
-      "--security-opt seccomp=unconfined --security-opt apparmor=unconfined. On Ubuntu, load "
-      "bruit's AppArmor profile. See \"Private files in CI\" in "
-      "docs/workbench/continuous-integration.md",
+      "{}. They need mount namespaces, and for an ordinary user Linux 6.6. In Docker, run as root, "
+      "and add --cap-add SYS_ADMIN --security-opt seccomp=unconfined --security-opt "
+      "apparmor=unconfined. Outside a container on Ubuntu, load bruit's AppArmor profile. See "
+      "\"Private files in CI\" in docs/workbench/continuous-integration.md",
       workbench::fit_to_show(*obstacle));
 }
 

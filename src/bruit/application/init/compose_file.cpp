@@ -269,6 +269,7 @@ class ComposeReader : ComposeValues {
     if (!service["command"].is_null()) container.command = words_of(service["command"]);
     if (context) container.choose_local_directory(draft_.directory, *context);
     read_health_check(service["healthcheck"], container.health_check);
+    container.health_check = with_shell(container.health_check, container.shell);
     if (!service["working_dir"].is_null())
       container.working_directory = text_of(service["working_dir"]);
     for (const ComposeMount& mount : mounts_) {

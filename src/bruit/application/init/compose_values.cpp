@@ -182,14 +182,13 @@ void ComposeValues::read_environment(const std::string& name, const Yaml& servic
 void ComposeValues::read_health_check(const Yaml& check, std::vector<std::string>& words) {
   const Yaml& test = check["test"];
   if (test.kind == Yaml::Kind::scalar) {
-    words = {"sh", "-c", text_of(test, Interpolation::Marks::of_values)};
+    words = {std::string(shell_keyword), text_of(test, Interpolation::Marks::of_values)};
   }
   if (!test.items.empty()) {
     words = words_of(test);
     const std::string form = words.front();
-    words.erase(words.begin());
-    if (form == "CMD-SHELL") words.insert(words.begin(), {"sh", "-c"});
-    if (form != "CMD" && form != "CMD-SHELL" && form != "NONE") {
+    if (form != shell_keyword || words.size() == 1) words.erase(words.begin());
+    if (form != "CMD" && form != shell_keyword && form != "NONE") {
       fail_at_line(test.line, "the list of a health check must begin with CMD, CMD-SHELL or NONE");
     }
   }

@@ -31,12 +31,15 @@ std::string plain_path(const fs::path& path) {
 // A Dockerfile takes anything but a list in JSON for a command of the shell. JSON is also YAML.
 std::vector<std::string> words_of_instruction(const std::string& text) {
   std::vector<std::string> words;
+  // The shell's own `[ -e file ]` would be a list in YAML too.
+  const std::size_t first = text.find_first_not_of(" \t", 1);
+  if (!text.starts_with('[') || text.find_first_of("\"]", 1) != first)
+    return {std::string(shell_keyword), text};
   try {
-    if (!text.starts_with('[')) return {"sh", "-c", text};
     const Yaml::Ref list = parse_yaml(text);
     for (const Yaml::Ref& item : list->items) words.push_back(item->text);
   } catch (const std::invalid_argument&) {
-    return {"sh", "-c", text};
+    return {std::string(shell_keyword), text};
   }
   return words;
 }
@@ -160,7 +163,12 @@ void follow_instruction(const std::string& name, const std::string& arguments, I
     return words;
   };
   if (name == "cmd" || name == "entrypoint") {
-    (name == "cmd" ? container.command : container.entrypoint) = words_of_instruction(arguments);
+    (name == "cmd" ? container.command : container.entrypoint) =
+        with_shell(words_of_instruction(arguments), container.shell);
+  } else if (name == "shell") {
+    std::vector<std::string> words = words_of_instruction(arguments);
+    container.shell =
+        !words.empty() && is_installed(words.front()) ? std::move(words) : Container().shell;
   } else if (name == "workdir") {
     const std::vector<std::string> words = expanded_words();
     container.working_directory = plain_path(fs::path(container.working_directory) /

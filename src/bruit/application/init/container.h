@@ -14,7 +14,8 @@ namespace bruit::application {
 struct Container {
   std::vector<std::string> entrypoint{};
   std::vector<std::string> command{};
-  std::vector<std::string> health_check{};
+  std::vector<std::string> health_check{};     // as with_shell() takes it
+  std::vector<std::string> shell{"sh", "-c"};  // that of SHELL, if this machine has it
   Variables environment{};
   std::string working_directory = "/";
   // The files and directories that come from the project, by their paths in the container.

@@ -146,4 +146,11 @@ std::vector<std::string> programs_of(std::string_view command) {
   return programs;
 }
 
+std::vector<std::string> with_shell(std::vector<std::string> words,
+                                    const std::vector<std::string>& shell) {
+  if (!words.empty() && words.front() == shell_keyword)
+    words.insert_range(words.erase(words.begin()), shell);
+  return words;
+}
+
 }  // namespace bruit::application

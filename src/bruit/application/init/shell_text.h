@@ -28,4 +28,10 @@ std::optional<std::uint16_t> port_of_localhost_in(std::string_view text);
 // the shell would have to expand, and the relative paths after a `cd`.
 std::vector<std::string> programs_of(std::string_view command);
 
+// As the first word of a health check, this stands for the shell of the image.
+inline constexpr std::string_view shell_keyword = "CMD-SHELL";
+// Replaces that keyword by the words of `shell`.
+std::vector<std::string> with_shell(std::vector<std::string> words,
+                                    const std::vector<std::string>& shell);
+
 }  // namespace bruit::application

@@ -72,7 +72,8 @@ std::string describe_failed_start(const ServiceHost& host, const std::runtime_er
   }
   return fmt::format(
       "{}. The image {} lacks that program or its interpreter, or it is a script with CRLF line "
-      "ends. The steps, and a `prepare` or `healthcheck` that is one text, need /bin/sh",
+      "ends. The steps and a `prepare` need /bin/sh. A `healthcheck` that is one text needs the "
+      "image's SHELL, or else /bin/sh",
       fit_to_show(error.what()), excerpt(host.image->name));
 }
 
