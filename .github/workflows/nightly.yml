@@ -77,7 +77,9 @@ jobs:
     container:
       image: debian:12
       # Docker's default profile enforces address randomisation, with which a finding may not repeat.
-      options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined
+      options: >-
+        --cap-add SYS_ADMIN --cap-add SYS_PTRACE
+        --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     strategy:
       fail-fast: false
       matrix:
@@ -112,8 +114,9 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: debian:12
-      # PostgreSQL changes its user, which bruit can follow only with this capability.
-      options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined --cap-add SYS_PTRACE
+      options: >-
+        --cap-add SYS_ADMIN --cap-add SYS_PTRACE
+        --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     strategy:
       fail-fast: false
       matrix:
@@ -127,7 +130,7 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: scripts/${{ matrix.script }}
 
-  # Podman, Slurm and loop devices cannot run within the unprivileged container of the job above.
+  # Podman, Slurm and loop devices cannot run within the container of the job above.
   privileged:
     name: ${{ matrix.script }}
     strategy:
@@ -152,7 +155,9 @@ jobs:
     runs-on: ubuntu-24.04-arm
     container:
       image: debian:12
-      options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined --cap-add SYS_PTRACE
+      options: >-
+        --cap-add SYS_ADMIN --cap-add SYS_PTRACE
+        --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
       - uses: actions/checkout@v7

@@ -12,7 +12,9 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: debian:12
-      options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined
+      options: >-
+        --cap-add SYS_ADMIN --cap-add SYS_PTRACE
+        --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
       - uses: actions/checkout@v7
