@@ -17,6 +17,7 @@
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/search/summary_report.h"
 #include "bruit/cli/output/verdict_text.h"
+#include "bruit/search/findings/folded_files.h"
 #include "bruit/search/findings/summary_json.h"
 
 namespace bruit::cli {
@@ -38,7 +39,7 @@ workbench::SearchSummary summary_of(const ReplayResult& result) {
 }
 
 std::vector<std::string> changed_files_of(const ReplayResult& result) {
-  return workbench::differing_files(result.finding.files, result.tests.files);
+  return workbench::changed_entries(result.finding.files, result.tests.files);
 }
 
 // A longer search would have as few verdicts.

@@ -17,6 +17,7 @@
 #include "bruit/core/duration.h"
 #include "bruit/search/findings/aim_words.h"
 #include "bruit/search/findings/case_flags.h"
+#include "bruit/search/findings/folded_files.h"
 #include "bruit/search/findings/search_flags.h"
 #include "bruit/search/other_seeds.h"
 #include "bruit/text/typed_text.h"
@@ -41,6 +42,8 @@ constexpr std::string_view wrapped_original =
 constexpr std::string_view no_trace = "none";
 constexpr std::size_t finding_value_max = 4096;
 constexpr std::size_t verdict_size_max = 300;
+// A finding is meant for version control. The hashes of files get the room that the rest leaves.
+constexpr std::size_t finding_size_wanted = 4500;
 constexpr std::size_t hash_digits = 16;
 constexpr std::uint64_t found_after_max = 1'000'000'000'000;
 
@@ -443,14 +446,18 @@ std::string to_text(const SavedFinding& finding) {
   add("original-fails", fmt::format("{}/{}", finding.original_fails, other_seed_count));
   if (!finding.original.aims.empty()) add("aim", printable(to_text(finding.original.aims)));
   text += schedule_of(finding.test);
-  for (const auto& [name, hash] : finding.files) {
-    add("file", fmt::format("{} {}", hash, schedule_word_of_path(name)));
-  }
+  std::string end;
   const std::string original = schedule_of(finding.original);
   for (std::string_view rest = original; !rest.empty();) {
-    text += fmt::format("{} {}\n", original_prefix, take_line(rest));
+    end += fmt::format("{} {}\n", original_prefix, take_line(rest));
   }
-  return text + fmt::format("# {}\n", finding_end);
+  end += fmt::format("# {}\n", finding_end);
+  const std::size_t room =
+      finding_size_wanted - std::min(finding_size_wanted, text.size() + end.size());
+  for (const auto& [name, hash] : fold_files(finding.files, room)) {
+    add("file", fmt::format("{} {}", hash, schedule_word_of_path(name)));
+  }
+  return text + end;
 }
 
 SavedFinding parse_finding(std::string_view bytes) { return FindingParser(bytes).parse(); }

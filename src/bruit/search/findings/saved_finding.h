@@ -28,8 +28,10 @@ struct SavedFinding {
   std::uint64_t identity_format = finding_format;
   std::string verdict{};  // its first sentence
   Subject subject = Subject::program;
-  std::string program{};           // its hash
-  FileHashes files{};              // that the pilot of an application has read; none in version 1
+  std::string program{};  // its hash
+  // Those that the pilot of an application has read; none in version 1. The text has them as
+  // folded_files.h describes.
+  FileHashes files{};
   bool has_private_files = false;  // Its services had them; never in version 1.
 
   HuntCase test{};      // the shrunk one
