@@ -1,4 +1,4 @@
-# A GitHub workflow that replays the committed findings, and searches for new ones in four shards.
+# A GitHub workflow that replays the committed findings of a node, and searches for new ones in four shards.
 # Copy it to .github/workflows/, and replace OWNER/bruit with your copy of the image.
 name: hunt
 on: [push, pull_request]
@@ -8,10 +8,12 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: OWNER/bruit
-      # Without these options, runs may not repeat, and bruit refuses applications and servers.
-      options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined
+      # Without these options, runs may not repeat, and bruit refuses servers.
+      options: >-
+        --cap-add SYS_ADMIN --cap-add SYS_PTRACE
+        --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - if: hashFiles('findings/*.txt') != ''
         run: bruit replay findings/*.txt --junit replay.xml --bin ./node.py
 
@@ -19,17 +21,19 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: OWNER/bruit
-      options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined
+      options: >-
+        --cap-add SYS_ADMIN --cap-add SYS_PTRACE
+        --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     strategy:
       fail-fast: false  # A finding of one shard must not cancel the others.
       matrix:
         shard: [0, 1, 2, 3]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: >-
           bruit hunt --shard ${{ matrix.shard }}/4 --parts parts --seed ${{ github.run_number }} --tests 200
           -w broadcast --bin ./node.py
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: part-${{ matrix.shard }}
@@ -43,13 +47,13 @@ jobs:
     container:
       image: OWNER/bruit
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: part-*
           path: parts
           merge-multiple: true
       - run: bruit hunt merge parts/*.json --findings new-findings --junit hunt.xml
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: findings

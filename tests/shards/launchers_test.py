@@ -171,8 +171,10 @@ class Files(Launcher):
         commands = "\n".join(step["run"] for step in steps if "run" in step)
         return commands.replace("${{ matrix.shard }}", str(shard)).replace("${{ github.run_number }}", "1") + "\n"
 
-    def test_actionlint_accepts_the_workflow(self):
+    def test_the_linters_accept_the_workflows(self):
         self.shell("actionlint examples/shards/hunt.yml")
+        self.shell(f"cd '{ROOT}' && actionlint examples/workflows/github.yml .github/workflows/*.yml")
+        self.shell(f"check-jsonschema --builtin-schema vendor.gitlab-ci '{ROOT}/examples/workflows/gitlab.yml'")
         self.shell("sed s/matrix.shard/matrix.part/ examples/shards/hunt.yml | actionlint -", status=1)
 
     def test_the_steps_of_the_workflow_find_and_replay_a_bug(self):

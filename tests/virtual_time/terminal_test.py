@@ -118,8 +118,9 @@ class Doctor(Case):
         ended = subprocess.run([program, "doctor"], cwd=self.directory, capture_output=True, text=True, check=False,
                                env={**os.environ, "CONTAINER_ENGINE": engine}, **options)
         rows = re.findall(r"(?m)^(\S.*?)  +(ok|missing)\n((?:  .*\n)*)", ended.stdout)
-        self.assertEqual(len(rows), 5, ended.stdout + ended.stderr)
-        return ended.returncode, {name: text for name, state, text in rows if state == "missing"}
+        self.assertEqual(len(rows), 5 + (options.get("user", os.geteuid()) == 0), ended.stdout + ended.stderr)
+        return ended.returncode, {name: text for name, state, text in rows
+                                  if state == "missing" and name != "other users"}
 
     def has_private_files(self, **options):
         (self.directory / "bruit.toml").write_text(FAILING_APPLICATION)

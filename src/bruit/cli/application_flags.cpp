@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "bruit/application/file/application_file.h"
+#include "bruit/cli/hints/missing_capabilities.h"
 #include "bruit/cli/hints/stray_argument.h"
 #include "bruit/core/duration.h"
 #include "bruit/search/findings/case_flags.h"
@@ -116,11 +117,14 @@ void add_search_cache_flags(CLI::App& command, workbench::SearchCache& cache) {
 
 void require_private_files(const workbench::Application* application,
                            const workbench::SandboxRequest& sockets) {
-  if (application != nullptr ? !application->rules.has_private_files : !sockets.has_private_files())
+  if (application != nullptr ? !application->rules.has_private_files
+                             : !sockets.has_private_files()) {
+    if (application != nullptr || sockets.has_server()) note_start_of_hosts();
     return;
+  }
   const auto obstacle = workbench::obstacle_to_private_files(
       application != nullptr ? application->directory : std::filesystem::current_path().string());
-  if (!obstacle) return;
+  if (!obstacle) return note_start_of_hosts();
   throw std::invalid_argument(fmt::format(
       "private files are unavailable, because {}. Without them the test could change or delete "
       "your real files, so nothing was run. {}. To run on the real files instead, {}",

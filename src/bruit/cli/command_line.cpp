@@ -26,6 +26,7 @@
 #include "bruit/cli/flags/help_guide.h"
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/hints/argument_check.h"
+#include "bruit/cli/hints/missing_capabilities.h"
 #include "bruit/cli/hints/stray_argument.h"
 #include "bruit/cli/output/build_name.h"
 #include "bruit/cli/output/command_line.h"
@@ -231,7 +232,10 @@ int run_command_line(int argc, char** argv) {
   if (argc > 0) set_default_completeness(argv[0]);
   open_missing_streams();
   const bool is_child_of_search = argc == 2 && argv[1] == workbench::test_request_command;
-  return after_printing(is_child_of_search ? run_requested_test() : parse_and_run(argc, argv));
+  if (is_child_of_search) return after_printing(run_requested_test());
+  const int code = after_printing(parse_and_run(argc, argv));
+  if (code != exit_valid) hint_at_missing_capabilities();
+  return code;
 }
 
 }  // namespace bruit::cli

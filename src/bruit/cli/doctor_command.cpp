@@ -1,5 +1,6 @@
 // bruit doctor: tries what bruit needs of this machine, with the probes that tests use.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <CLI/App.hpp>
 #include <filesystem>
@@ -13,6 +14,7 @@
 #include "bruit/application/images/images.h"
 #include "bruit/basics/say.h"
 #include "bruit/cli/commands.h"
+#include "bruit/cli/hints/missing_capabilities.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/sandbox/sandbox.h"
 #include "bruit/terminal/screen.h"
@@ -72,6 +74,15 @@ Ability try_images(const std::string& project) {
               "A service with the key `image` cannot run. Installed programs are not affected"};
 }
 
+Ability try_other_users() {
+  Ability ability{.name = "other users", .consequence = MissingCapabilities::consequence};
+  if (const auto missing = missing_capabilities()) {
+    ability.obstacle = missing->cause;
+    ability.remedy = missing->remedy;
+  }
+  return ability;
+}
+
 Ability try_engine() {
   return {.name = "container engine",
           .obstacle = application::obstacle_to_engine(),
@@ -95,6 +106,7 @@ std::vector<Ability> try_abilities(const std::string& project) {
     require(each, all[0]);
     if (all[0].obstacle) each.consequence = "The same as for virtual time";
   }
+  if (::geteuid() == 0) all.push_back(try_other_users());
   all.push_back(try_engine());
   return all;
 }
@@ -122,7 +134,8 @@ void add_doctor_command(CLI::App& app, int& exit_code) {
       app.add_subcommand("doctor", "Check what this machine allows, and how to allow the rest");
   command->footer(
       "It tries virtual time, private files and images for a project in the current directory, and "
-      "an engine that can save images. See docs/install.md.\n"
+      "an engine that can save images. As root, it also checks the capabilities that a service "
+      "needs to change its user. See docs/install.md.\n"
       "Exit status: 0 virtual time and private files work, 1 one of them is missing.");
   command->callback([&exit_code] {
     const terminal::Screen screen = terminal::screen_of(stdout);

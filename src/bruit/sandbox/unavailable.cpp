@@ -3,6 +3,8 @@
 
 #include <stdexcept>
 
+#include "bruit/sandbox/capabilities.h"
+
 namespace bruit::sandbox {
 
 struct Tracer::State {};
@@ -13,6 +15,7 @@ struct Sandbox::State {
 std::optional<std::string> sandbox_obstacle() { return "it needs Linux on x86-64 or arm64"; }
 bool can_fix_addresses() { return false; }
 bool can_hide_counter() { return false; }
+std::vector<std::string> capabilities_that_root_lacks() { return {}; }
 std::optional<std::string> namespace_obstacle(const std::string&) { return sandbox_obstacle(); }
 std::optional<std::string> private_files_obstacle(const PrivateFiles&) {
   return sandbox_obstacle();

@@ -35,9 +35,10 @@ std::optional<FilesObstacle> obstacle_to_private_files(const std::string& projec
       !try_private_files_in("/")
           ? "Move the project to another directory"
           : "Allow user and mount namespaces, which an ordinary user can use for this since Linux "
-            "6.6. In Docker, add `--security-opt seccomp=unconfined` and "
-            "`--security-opt apparmor=unconfined`. On Ubuntu 24.04 and later, load bruit's "
-            "AppArmor profile, or on a disposable runner run "
+            "6.6. In Docker, run as root, and add `--cap-add SYS_ADMIN --cap-add SYS_PTRACE "
+            "--security-opt seccomp=unconfined --security-opt apparmor=unconfined`. Outside a "
+            "container on Ubuntu 24.04 and later, load bruit's AppArmor profile, or on a "
+            "disposable runner run "
             "`sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0`. See \"Private files in "
             "CI\" in docs/workbench/continuous-integration.md"};
 }

@@ -13,6 +13,7 @@
 #include "bruit/sandbox/linux/calls.h"
 #include "bruit/sandbox/linux/clones.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
+#include "bruit/sandbox/linux/host/namespace_set.h"
 #include "bruit/sandbox/linux/program_image.h"
 
 namespace bruit::sandbox {
@@ -71,6 +72,12 @@ bool can_inspect(const Thread& thread) {
 // of the effective user or group also clears the signal for the parent's death.
 Next on_change_of_user(Machine& machine, Thread& thread) {
   const long result = thread.tracee.substitute(thread.tracee.call());
+  if (result == -EINVAL && is_root_without_admin()) {
+    throw std::runtime_error(
+        "tried to change its user or group, which bruit cannot allow without the capability "
+        "SYS_ADMIN. Grant that, as with `docker run --cap-add SYS_ADMIN`, or start bruit as that "
+        "user");
+  }
   if (!can_inspect(thread)) {
     throw std::runtime_error(
         "changed its user or group, after which bruit cannot read its memory without the "

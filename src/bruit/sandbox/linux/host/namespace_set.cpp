@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "bruit/platform/processes.h"
+#include "bruit/sandbox/capabilities.h"
 #include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/throw_error.h"
 
@@ -51,6 +52,10 @@ NamespaceStep unshare_step(int flags, bool is_root_inside) {
                                           write_setting_file("/proc/self/gid_map", groups));
             return is_unshared && ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0;
           }};
+}
+
+bool is_root_without_admin() {
+  return std::ranges::contains(capabilities_that_root_lacks(), "SYS_ADMIN");
 }
 
 bool make_directory(const char* path, mode_t mode, uid_t user, gid_t group) {

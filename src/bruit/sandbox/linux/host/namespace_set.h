@@ -20,6 +20,9 @@ struct NamespaceStep {
 // the system.
 NamespaceStep unshare_step(int flags, bool is_root_inside = false);
 
+// Whether bruit is root, and unshare_step() needs a user namespace all the same.
+bool is_root_without_admin();
+
 // The mode does not depend on the umask, because a server may run as another user. Only root can
 // give the directory to another owner. A directory that exists stays as it is.
 bool make_directory(const char* path, mode_t mode, uid_t user = -1, gid_t group = -1);

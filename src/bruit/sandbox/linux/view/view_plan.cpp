@@ -65,7 +65,7 @@ class ViewPlanner : PlanBuilder {
     }
     create_root();
     if (host_.directory.empty()) try_overlay();
-    if (::geteuid() != 0) own_usual_directories();
+    if (::geteuid() != 0 || is_root_without_admin()) own_usual_directories();
     for (const Volume& volume : files_.volumes) make_empty(volume.path);
     place_entries("", entries_of("/"));
     for (const std::string path : {"/proc", "/sys", "/dev"}) bind(hold(path), path);
