@@ -43,6 +43,7 @@ nav:
       - Start here: workbench/README.md
       - Applications and servers:
           - workbench/applications.md
+          - workbench/test-suites.md
           - workbench/races.md
           - workbench/images.md
           - workbench/writing-a-check.md

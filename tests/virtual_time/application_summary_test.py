@@ -12,7 +12,7 @@ from pathlib import Path
 
 from application_case import PYTHON, RETRYING, SMALL, ApplicationCase
 from application_test import assertion
-from harness import BRUIT, Run
+from harness import BRUIT, NODES, Run
 
 SHORT = ["--kinds", "kill", "--tests", 5]
 
@@ -244,6 +244,70 @@ class Identity(SummaryCase):
                 (self.directory / "store.sh").write_text(text)
                 replay = self.bruit("replay", finding, "--tests", tests, status=status)
                 self.assertIn("has changed in store.sh", replay.said)
+
+
+class LargeProjects(ApplicationCase):
+    def find(self, names):
+        for name in names:
+            (self.directory / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.directory / name).write_text("")
+        self.write({"store": f"cat {' '.join(names)}; {SMALL} store"}, load=f"{SMALL} ask store ant",
+                   check=f"{SMALL} audit store", setup=f"{SMALL} list store")
+        self.finding = Path(self.directory, self.hunt("--kinds", "power-cut", status=1).results["finding"])
+        self.assertLess(self.finding.stat().st_size, 5000)
+        self.assertFalse(self.bruit("replay", self.finding, status=1).results["findings"][0]["program_changed"])
+
+    def change(self, *names):
+        for name in names:
+            (self.directory / name).write_text("changed\n")
+        return re.search("has changed in (.*)[.]", self.bruit("replay", self.finding, status=1).said)[1]
+
+    def test_a_small_finding_names_a_changed_source_or_else_its_directory(self):
+        self.find(["main.js", "web/src/a.js", *(f"web/node_modules/p{n % 9}/{n}.js" for n in range(300)),
+                   *(f"generated/{n}.js" for n in range(300))])
+        self.assertEqual(self.change("main.js", "web/src/a.js", "web/node_modules/p1/1.js", "generated/7.js"),
+                         "generated/, main.js, web/node_modules/ and web/src/a.js")
+
+    def test_a_project_without_directories_has_one_hash(self):
+        self.find([f"{n}.js" for n in range(300)])
+        self.assertEqual(self.change("7.js"), "./")
+
+
+class SuitesInOneProcess(ApplicationCase):
+    client = f"{PYTHON} {NODES / 'store_client.py'}"
+
+    def stores(self, load, **clients):
+        """Each further service sends its requests at its start."""
+        services = {"db": self.client} | {
+            name: f"sleep 0.2; {self.client} {requests}; {self.client}" for name, requests in clients.items()}
+        return self.stores_of(services, load)
+
+    def stores_of(self, services, load):
+        self.write(services, check=f"{self.client} {load}")
+        self.search = self.hunt("--tests", 1, status=2)
+        stores = self.search.results["application"]["direct_stores"]
+        self.assertEqual("test-suites.md" in self.search.said, bool(stores))
+        return stores
+
+    def test_the_summary_says_that_the_code_in_the_load_is_never_crashed(self):
+        self.assertEqual(self.stores("sql:db"), ["db"])
+        self.assertIn("faults reach only db. To test your code under them, start it as a service", self.search.said)
+        self.assertEqual(self.stores("redis:db"), ["db"])
+
+    def test_a_stub_a_worker_or_a_migration_does_not_hide_it(self):
+        self.assertEqual(self.stores("sql:db http:stub", stub=""), ["db"])
+        self.assertEqual(self.stores("sql:db", worker="sql:db"), ["db"])
+        migration = {"command": f"sleep 0.2; {self.client} redis:db", "once": True}
+        self.assertEqual(self.stores_of({"db": self.client, "migrate": migration}, "redis:db"), ["db"])
+
+    def test_a_store_without_labels_is_known_by_its_program(self):
+        (self.directory / "mongod").write_text(self.client)
+        self.assertEqual(self.stores_of({"db": "sh ./mongod --quiet"}, "other:db"), ["db"])
+
+    def test_a_load_that_calls_the_application_gets_no_such_advice(self):
+        self.assertEqual(self.stores("http:api sql:db", api="sql:db"), [])
+        self.assertEqual(self.stores("redis:db", worker="redis:db"), [])
+        self.assertEqual(self.stores("other:db"), [])
 
 
 class WhileASearchRuns(ApplicationCase):

@@ -131,6 +131,7 @@ struct RoundProgress {
   std::uint64_t disk_calls = 0;  // changes and syncs
   Duration load_length{};
   std::string why_not_repeatable{};
+  std::vector<std::string> direct_stores{};  // as in direct_stores.h
   bool has_omitted_packets = false;
 
   std::uint64_t finished = 0;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bruit/search/draw_case.h"
+#include "bruit/search/summary/direct_stores.h"
 
 namespace bruit::workbench {
 namespace {
@@ -122,6 +123,8 @@ void TestSequence::note_pilot(const HuntCase& pilot, const TestOutcome& outcome,
   progress.why_not_repeatable = outcome.record.repeatability.obstacle;
   progress.has_omitted_packets = outcome.record.seen.has_omitted_packets;
   progress.files = outcome.record.seen.application.files.project;
+  if (const auto& application = state_.plan.application)
+    progress.direct_stores = direct_stores_of(*application, outcome.record.seen.packets);
   if (!state_.pilot) return;
   progress.unraced = state_.pilot->unraced;
   progress.has_rival_segments = has_rival_segments(*state_.pilot);

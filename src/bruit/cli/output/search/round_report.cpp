@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cmath>
 #include <numeric>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -164,6 +165,22 @@ std::string describe_load_of_services(const RoundProgress& rounds, bool is_finis
                             has_struck_packets ? ", with faults at each kind of packet" : "");
 }
 
+std::string describe_direct_stores(const RoundProgress& rounds,
+                                   const workbench::Application& application) {
+  if (rounds.direct_stores.empty()) return {};
+  std::set<std::string> services;
+  for (const workbench::ServiceHost& host : application.hosts) {
+    if (host.service != workbench::step_host_name) services.insert(host.service);
+  }
+  return fmt::format(
+      "The load itself is a client of {}. If your tests call the application within their own "
+      "process, its code runs on the host test, which is never crashed, stopped or paused. Those "
+      "faults reach only {}. To test your code under them, start it as a service, and let the load "
+      "send it requests. See docs/workbench/test-suites.md.\n",
+      workbench::enumerate(rounds.direct_stores),
+      workbench::enumerate(std::vector(std::from_range, services), services.size()));
+}
+
 }  // namespace
 
 std::string describe_opening(const HuntProgress& progress) {
@@ -192,7 +209,8 @@ std::string describe_pace_of_round(const workbench::HuntProgress& progress, bool
 }
 
 std::string describe_doubts_of_round(const workbench::HuntProgress& progress) {
-  return progress.rounds.blind_check.empty() ? "" : "; the check passes without services";
+  if (!progress.rounds.blind_check.empty()) return "; the check passes without services";
+  return progress.rounds.direct_stores.empty() ? "" : "; code in the load is never crashed";
 }
 
 std::string describe_rounds(const workbench::HuntProgress& progress,
@@ -219,6 +237,7 @@ std::string describe_rounds(const workbench::HuntProgress& progress,
   if (rounds.packet_groups == 0 && !is_command) {
     text += "No packet went between hosts during the load. Check that it uses the services.\n";
   }
+  text += describe_direct_stores(rounds, *plan.application);
   if (plan.application->has_empty_check() && progress.remarks.never_held.empty()) {
     text +=
         "The check is `true`, and no test has reported an assertion. So the search has looked only "
@@ -250,6 +269,8 @@ boost::json::object rounds_json(const HuntProgress& progress) {
           {"finished_rounds", progress.rounds.finished},
           {"reach", std::move(reach)},
           {"packet_groups", progress.rounds.packet_groups},
+          {"direct_stores", boost::json::array(progress.rounds.direct_stores.begin(),
+                                               progress.rounds.direct_stores.end())},
           {"failed_loads", loads == remarks.notes.end() ? 0 : loads->second.runs},
           {"never_held", boost::json::array(never.begin(), never.end())},
           {"fails_without_faults", progress.rounds.is_fragile}};

@@ -1,0 +1,3 @@
+import { createApp } from "./app.js";
+
+(await createApp()).listen(3000);
