@@ -4,6 +4,7 @@
     scripts/check-applications --unpack && scripts/check-servers --unpack
     . build/applications/activate && PATH=$PATH:$PWD/build/servers bench/test_cost.py build/release/bin/bruit
 
+A subject may also be the directory of an application, such as one that scripts/check-stacks has made in build/stacks.
 The native runs need root, because each host gets a network namespace.
 """
 import argparse
@@ -20,12 +21,14 @@ import time
 import tomllib
 from collections.abc import Callable
 from contextlib import suppress
+from graphlib import TopologicalSorter
 from pathlib import Path
 from typing import Any
 
 EXAMPLES = Path(__file__).resolve().parent.parent / "examples"
 APPLICATIONS = ("shop", "jobs", "lock", "payments")
 DATE = ("--date", "2027-03-01")
+READY_ATTEMPTS = 40
 ETCD_HOSTS, ETCD_RATE, ETCD_SECONDS = ["n0", "n1", "n2"], 50, 5
 RUNTIMES = {
     "python3": "python3 -c 'import asyncio, http.server, unittest; print()'",
@@ -59,20 +62,35 @@ class NativeHosts:
                        f"ip -n {name} link set eth0 up", f"ip -n {name} link set lo up"]
         subprocess.run(["sh", "-ec", "\n".join(script)], check=True)
 
-    def start(self, name: str, command: str, **streams: Any) -> subprocess.Popen[str]:
+    def start(self, name: str, command: str, environment: dict[str, str] | None = None,
+              **streams: Any) -> subprocess.Popen[str]:
         variables = {"BRUIT_NODE": name, "BRUIT_NODES": " ".join(self.names), "BRUIT_DIR": str(self.scratch / name),
                      "BRUIT_ADDRESS": self.addresses[self.names.index(name)],
                      "BRUIT_ADDRESSES": " ".join(self.addresses)}
         return subprocess.Popen(["nsenter", f"--net=/run/netns/{name}", "sh", "-c", command], text=True,
-                                env=os.environ | variables, **(QUIET | streams))
+                                env=os.environ | variables | (environment or {}), **(QUIET | streams))
 
 
 def run_application(file: dict[str, Any], services: dict[str, dict[str, Any]], hosts: NativeHosts) -> None:
-    for name, service in services.items():
-        hosts.start(name, f"{service.get('prepare', 'true')} && {service['command']}")
-    time.sleep(3)  # Each failed attempt of `setup` would add to the cost.
-    for step in ("setup", "load", "check"):
-        if hosts.start("test", file[step]).wait() != 0:
+    def wait_for(host: str, command: str, environment: dict[str, str]) -> None:
+        for _ in range(READY_ATTEMPTS):
+            time.sleep(3)  # Each failed attempt adds to the cost.
+            if hosts.start(host, command, environment).wait() == 0:
+                return
+        sys.exit(f"`{command}` failed without bruit")
+
+    common = file.get("environment", {})
+    for name in TopologicalSorter({name: each.get("depends-on", []) for name, each in services.items()}).static_order():
+        service = services[name]
+        environment = common | service.get("environment", {})
+        process = hosts.start(name, f"{service.get('prepare', 'true')} && {service['command']}", environment)
+        if service.get("once") and process.wait() != 0:
+            sys.exit(f"{name} failed without bruit")
+        if "healthcheck" in service:
+            wait_for(name, service["healthcheck"], environment)
+    wait_for("test", file.get("setup", "true"), common)
+    for step in ("load", "check"):
+        if hosts.start("test", file.get(step, file["check"]), common).wait() != 0:
             sys.exit(f"`{step}` failed without bruit")
 
 
@@ -147,10 +165,11 @@ def medians(measures: list[Callable[[], float]], turns: int) -> list[float]:
 
 def measure_subject(subject: str, builds: list[tuple[Path, Path]], scratch: Path, options: argparse.Namespace) -> None:
     """A build is a program and the directory of its examples."""
-    places = [(bruit, scratch / f"{subject}{number}") for number, (bruit, _) in enumerate(builds)]
+    places = [(bruit, scratch / f"{Path(subject).name}{number}") for number, (bruit, _) in enumerate(builds)]
     flags = ["--no-report"]
     for (_, examples), (_, place) in zip(builds, places, strict=True):
-        shutil.copytree(examples / ("servers" if subject == "etcd" else f"applications/{subject}"), place)
+        example = examples / ("servers" if subject == "etcd" else f"applications/{subject}")
+        shutil.copytree(subject if "/" in subject else example, place, symlinks=True)
     if subject == "etcd":
         flags += (f"-w lin-kv --server ./start-etcd.sh --bin etcd_kv.py --node-count {len(ETCD_HOSTS)} "
                   f"--concurrency 2n --rate {ETCD_RATE} --time-limit {ETCD_SECONDS}").split()
