@@ -102,7 +102,8 @@ class Workflows(Recipe):
     def job(self, command, status, added=None):
         names = OF_DOCKER + (re.findall(r"--cap-add (\w+)", self.github.lower()) if added is None else added)
         bounds = ",".join(["-all", *(f"+{name}" for name in names)])
-        return " ".join(self.shell(command, status, ["setpriv", "--bounding-set", bounds, "--inh-caps", "-all"]).split())
+        said = self.shell(command, status, ["setpriv", "--bounding-set", bounds, "--inh-caps", "-all"])
+        return " ".join(said.split())
 
     def assert_finds_and_replays(self, hunt, replay):
         self.assertIn("an order was charged twice", self.job(hunt, 1))
@@ -114,7 +115,8 @@ class Workflows(Recipe):
         self.assert_finds_and_replays(hunt, replay)
 
     def test_gitlab_finds_the_bug_of_payments(self):
-        replay, hunt = (re.sub(r"(?m)^ +- ", "", lines) for lines in re.findall(r" script:\n((?: +- .*\n)+)", self.gitlab))
+        scripts = re.findall(r" script:\n((?: +- .*\n)+)", self.gitlab)
+        replay, hunt = (re.sub(r"(?m)^ +- ", "", lines) for lines in scripts)
         self.job(replay, 0)
         self.assert_finds_and_replays(hunt, replay)
 
