@@ -72,7 +72,7 @@ std::string hint_for_extra_argument(const CLI::App& command) {
   }
   if (!knows_only_strategies) return {};
   std::string hint = hint_for_argument(command, extras.front());
-  if (!hint.empty() || extras.front().find('/') == std::string::npos) return hint;
+  if (!hint.empty() || !extras.front().contains('/')) return hint;
   return "To test a program, run: bruit test --bin " + extras.front();
 }
 
@@ -125,7 +125,7 @@ std::string loggable_command_line(std::vector<std::string> words) {
 // its prefix, and an archive next to the program.
 std::string with_place_of_manual(const std::string& text) {
   namespace fs = std::filesystem;
-  if (text.find(" docs/") == std::string::npos && text.find("\ndocs/") == std::string::npos) return text;
+  if (!text.contains(" docs/") && !text.contains("\ndocs/")) return text;
   const fs::path programs = fs::path(platform::executable_path()).parent_path();
   for (const fs::path& place : {programs.parent_path() / "share/doc/bruit", programs}) {
     if (std::error_code ignored; fs::is_directory(place / "docs/workbench", ignored)) {
