@@ -129,7 +129,7 @@ class Containers(ImageCase):
 
     def test_the_steps_run_in_an_image(self):
         self.make_image({"only-here": "here\n"})
-        self.put("test.sh", "cat /only-here /prepared note $BRUIT_DIR/note; id -u")
+        self.put("test.sh", "cat /only-here /prepared note $BRUIT_DIR/note; id -u; ls store")
         self.write(steps={"image": "./image.tar", "volumes": [".:/app"], "directory": "/app", "user": "app",
                           "prepare": "echo prepared > /prepared"},
                    load="echo private > note; echo own > $BRUIT_DIR/note", check="sh test.sh")

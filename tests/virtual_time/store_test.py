@@ -38,6 +38,12 @@ class Directory(ProjectCase):
                 self.assertEqual([path for path in self.directory.glob("store/**/*") if not path.is_dir()], [own])
                 self.assertEqual((own.read_text(), (self.directory / "store").stat().st_mode), ("mine", mode))
 
+    def test_the_hosts_see_no_earlier_run(self):
+        self.write(check='test -z "$(find . -name results.edn)"')
+        for flags in [], ["--check-repeat"]:
+            self.run_application(*flags)
+        self.assertTrue(list(self.directory.glob("store/**/results.edn")))
+
     def test_an_empty_directory_and_a_store_without_a_mark_are_used_and_closed(self):
         self.write()
         store, run = self.directory / "store", "echo/20240101T101010.123+0100"

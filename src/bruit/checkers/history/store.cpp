@@ -159,6 +159,12 @@ void make_store(const fs::path& root) {
   if (is_kept || is_unused) std::ofstream(root / ignore_file_name, std::ios::noreplace) << store_mark << "\n*\n";
 }
 
+bool is_store(const fs::path& root) {
+  std::error_code error;
+  return fs::is_directory(root, error) && !fs::is_empty(root, error) &&
+         (begins_with(root / ignore_file_name, store_mark) || !find_foreign_entry(root));
+}
+
 void remove_unused_store(const fs::path& root) {
   std::error_code error;
   for (fs::directory_iterator entry(root, error); !error && entry != end(entry);

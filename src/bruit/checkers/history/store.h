@@ -66,6 +66,8 @@ void remove_tree(const std::filesystem::path& path);
 // or with a .gitkeep, gets a .gitignore that hides all of it, and marks it as bruit's. Throws
 // StoreError, also for a directory that has neither that mark nor the layout above.
 void make_store(const std::filesystem::path& root);
+// Whether make_store() would accept the directory, and it is not empty.
+bool is_store(const std::filesystem::path& root);
 // Removes a store that has nothing but that file. Errors are ignored.
 void remove_unused_store(const std::filesystem::path& root);
 

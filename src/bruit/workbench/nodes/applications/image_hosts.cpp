@@ -10,10 +10,6 @@
 namespace bruit::workbench {
 namespace {
 
-bool is_path_within(const std::string& path, const std::string& directory) {
-  return (path + "/").starts_with(directory + "/");
-}
-
 // A shared directory is real wherever a mount shows it.
 void add_mounts_of_source(const VolumeMount& volume, const std::vector<std::string>& shared,
                           std::vector<sandbox::Image::Mount>& mounts) {
@@ -30,6 +26,10 @@ void add_mounts_of_source(const VolumeMount& volume, const std::vector<std::stri
 }
 
 }  // namespace
+
+bool is_path_within(const std::string& path, const std::string& directory) {
+  return (path + "/").starts_with(directory + "/");
+}
 
 void give_image(const ServiceHost& host, sandbox::PrivateFiles& files) {
   using Mount = sandbox::Image::Mount;

@@ -10,6 +10,9 @@
 
 namespace bruit::workbench {
 
+// Both are canonical. A directory lies within itself.
+bool is_path_within(const std::string& path, const std::string& directory);
+
 // `host` has a loaded image. `files` has the shared directories and the named volumes, and gets the
 // image with all its mounts.
 void give_image(const ServiceHost& host, sandbox::PrivateFiles& files);

@@ -8,6 +8,7 @@
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/phrases.h"
+#include "bruit/checkers/history/store.h"
 #include "bruit/workbench/nodes/applications/image_hosts.h"
 
 namespace bruit::workbench {
@@ -44,10 +45,40 @@ std::string advice_on_volume(const std::filesystem::path& file, const Applicatio
                      path_for_user(directory, application));
 }
 
+// Returns the store that has the run, if it lies within the project. Otherwise the result is empty.
+std::string store_in_project(const Application& application, const std::filesystem::path& run) {
+  std::string store;
+  for (auto path = std::filesystem::weakly_canonical(run);
+       path != application.directory && is_path_within(path.native(), application.directory);
+       path = path.parent_path()) {
+    if (is_store(path)) store = path;
+  }
+  return store;
+}
+
+// The store grows with each test, and has the files that earlier ones have written. A test runner
+// that searched it would collect those, and no run would repeat. So an empty volume covers it.
+void cover_store(const std::string& store, ServiceHost& host) {
+  std::vector<std::string> paths;
+  if (!host.image) paths.push_back(store);
+  for (const VolumeMount& volume : host.volumes) {
+    if (!volume.source.empty() && is_path_within(store, volume.source))
+      paths.push_back(volume.path + store.substr(volume.source.size()));
+  }
+  for (const std::string& path : paths) {
+    const auto overlaps = [&](const VolumeMount& other) {
+      return is_path_within(other.path, path) ||
+             (other.source.empty() && is_path_within(path, other.path));
+    };
+    if (std::ranges::none_of(host.volumes, overlaps))
+      host.volumes.push_back({host.image ? "" : "<store>", path});
+  }
+}
+
 }  // namespace
 
 ServiceFiles::ServiceFiles(const Application& application, const std::filesystem::path& run_folder)
-    : application_(application) {
+    : application_(application), store_(store_in_project(application, run_folder)) {
   for (const std::string& directory : application.shared_directories) {
     std::filesystem::create_directories(directory);
   }
@@ -60,7 +91,11 @@ ServiceFiles::ServiceFiles(const Application& application, const std::filesystem
 void ServiceFiles::give_files(sandbox::Sandbox::Host& host) const {
   if (!application_.rules.has_private_files) return;
   sandbox::PrivateFiles files{application_.directory, application_.shared_directories};
-  const ServiceHost& own = application_.hosts[host.index];
+  ServiceHost own = application_.hosts[host.index];
+  const auto is_real = [&](const std::string& shared) {
+    return is_path_within(store_, shared) || is_path_within(shared, store_);
+  };
+  if (!store_.empty() && std::ranges::none_of(files.shared, is_real)) cover_store(store_, own);
   for (const auto& [name, path, source, is_read_only] : own.volumes) {
     if (name.empty()) continue;
     const bool is_shared = application_.users_of_volume(name).size() > 1;
