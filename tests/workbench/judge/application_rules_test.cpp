@@ -350,13 +350,13 @@ std::string identity_after(const char* faults, const std::string& message,
   return identity_of(key_of(test.verdict().findings.front()));
 }
 
-TEST(FailureIdentity, TheStruckServiceCountsOnlyForAFailureWithoutWordsOrCommand) {
+TEST(FailureIdentity, TheStruckServiceCountsOnlyForAFailureWithoutWords) {
   constexpr const char* api_pauses = "0.5s pause api\n2s resume api\n";
   EXPECT_EQ(identity_after(db_crashes, "order 7 is lost"),
             identity_after(api_pauses, "order 12 is lost"));
   EXPECT_NE(identity_after(db_crashes, "order 7 is lost"),
             identity_after(db_crashes, "order 7 is doubled"));
-  EXPECT_EQ(identity_after(db_crashes, "", "./audit"), identity_after(api_pauses, "", "./audit"));
+  EXPECT_NE(identity_after(db_crashes, "", "./audit"), identity_after(api_pauses, "", "./audit"));
   EXPECT_NE(identity_after(db_crashes, "", "./audit"), identity_after(db_crashes, "", "./count"));
   EXPECT_NE(identity_after(db_crashes, ""), identity_after(api_pauses, ""));
 }
