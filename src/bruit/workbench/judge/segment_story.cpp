@@ -286,16 +286,17 @@ FaultStory::Entry SegmentStory::describe_refusal(const PacketRecord& packet) con
                        reply_in_words(request));
   }
   const std::vector<std::string>& hosts = options_.load.nodes;
-  return {
-      .moment =
-          fmt::format("{} refused {} of {} with status 503", hosts[packet.to],
-                      packet.name().empty() ? "a request" : "the request " + packet.quoted_name(),
-                      hosts[packet.from]),
-      .detail = fmt::format("bruit answered that request {} with status 503 and a JSON body, as "
-                            "an overloaded service does. It never reached {}.{}",
-                            at_time(packet.sent), hosts[packet.to], told),
-      .at = load_began_ + packet.sent,
-      .service = options_.environment.application->hosts[packet.to].service};
+  return {.moment = fmt::format(
+              "{} refused {} of {} with status 503", hosts[packet.to],
+              packet.name().empty() ? "a request" : "the request " + packet.quoted_name(),
+              hosts[packet.from]),
+          .detail = fmt::format("bruit answered that request {} with status 503{}, as "
+                                "an overloaded service does. It never reached {}.{}",
+                                at_time(packet.sent),
+                                packet.label.starts_with("HEAD ") ? "" : " and a JSON body",
+                                hosts[packet.to], told),
+          .at = load_began_ + packet.sent,
+          .service = options_.environment.application->hosts[packet.to].service};
 }
 
 std::optional<FaultStory::Entry> SegmentStory::describe_rest(const RepeatLoad& repeat) const {

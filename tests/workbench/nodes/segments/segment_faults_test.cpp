@@ -248,6 +248,43 @@ TEST_F(SegmentFaultsTest, ARefusedRequestNeverArrivesAndIsAnsweredWhenItIsWhole)
   EXPECT_THAT(reply.values, testing::EndsWith("\"}"));
 }
 
+TEST_F(SegmentFaultsTest, TheRefusalOfHeadHasNoBody) {
+  faults.add(StrikeSegment{{0, 1}, 1, Action::refuse}, now);
+  ask("HEAD /a HTTP/1.1\r\n\r\n");
+  faults.act(*this, now);
+  EXPECT_THAT(calls, ElementsAre(testing::EndsWith("\r\n\r\n and close")));
+}
+
+TEST_F(SegmentFaultsTest, AClientThatAwaitsContinueIsRefusedBeforeItsBody) {
+  faults.add(StrikeSegment{{0, 1}, 1, Action::refuse}, now);
+  ask("PUT /a HTTP/1.1\r\nContent-Length: 4\r\nexpect: 100-Continue\r\n\r\n");
+  faults.act(*this, now);
+  EXPECT_TRUE(ask("body").is_swallowed);
+  EXPECT_TRUE(ask(next).is_swallowed);
+  faults.act(*this, now);
+  EXPECT_THAT(calls, ElementsAre(testing::StartsWith("answer HTTP/1.1 503")));
+}
+
+TEST_F(SegmentFaultsTest, AnOverlapTellsTheLoadOnceToContinue) {
+  const std::string header = "PUT /b HTTP/1.1\r\nContent-Length: 4\r\nExpect: 100-continue\r\n\r\n";
+  faults.set_next_request(WholeRequest{"PUT /b", {}, header + "body", false, true});
+  faults.add(OverlapRequests{{0, 1}}, now);
+  ask(post);
+  faults.act(*this, now);
+  answer_copy("", Kind::accept);
+  answer(created);
+  answer_copy(continue_reply);
+  answer_copy(created);
+  calls.clear();
+  for (const std::string& part : {header, std::string("bo"), std::string("dy")}) {
+    ask(part);
+    faults.act(*this, now);
+  }
+  EXPECT_THAT(calls, ElementsAre("answer " + std::string(continue_reply),
+                                 "answer " + std::string(created)));
+  EXPECT_TRUE(race().was_claimed);
+}
+
 TEST_F(SegmentFaultsTest, OnlyAnHttpRequestIsRefused) {
   faults.add(StrikeSegment{{0, 1}, 1, Action::refuse}, now);
   EXPECT_FALSE(ask("*1\r\n$4\r\nPING\r\n").is_swallowed);

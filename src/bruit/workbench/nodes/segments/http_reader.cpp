@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/beast/core/string.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
+#include <charconv>
 #include <limits>
 #include <utility>
 #include <variant>
@@ -45,7 +47,8 @@ class MessageParser final : public http::basic_parser<IsRequest> {
     return text.size();
   }
 
-  void on_request_impl(http::verb, Text method, Text target, int, Error&) override {
+  void on_request_impl(http::verb, Text method, Text target, int version, Error&) override {
+    is_http_1_0_ = version == 10;
     message.method.assign(method.data(), method.size());
     message.target.assign(target.data(), target.size());
     add_values(target);
@@ -56,6 +59,9 @@ class MessageParser final : public http::basic_parser<IsRequest> {
   }
   void on_field_impl(http::field name, Text, Text value, Error&) override {
     message.has_retry_after = message.has_retry_after || name == http::field::retry_after;
+    if (name == http::field::expect && !is_http_1_0_) {
+      message.expects_continue = boost::beast::iequals(value, "100-continue");
+    }
     if (name == http::field::set_cookie) {
       message.cookies.emplace_back(value.data(), std::min(value.size(), value.find(';')));
     }
@@ -74,6 +80,8 @@ class MessageParser final : public http::basic_parser<IsRequest> {
     return add_values(body);
   }
   void on_finish_impl(Error&) override {}
+
+  bool is_http_1_0_ = false;  // A server must ignore the expectations of such a request.
 };
 
 }  // namespace
@@ -129,6 +137,24 @@ bool begins_http_request(std::string_view bytes) {
   return line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0");
 }
 
+unsigned status_at_start_of(std::string_view bytes) {
+  constexpr std::string_view version = "HTTP/1.1 ";
+  unsigned status = 0;
+  if (bytes.starts_with("HTTP/1.") && bytes.size() > version.size()) {
+    std::from_chars(bytes.data() + version.size(), bytes.data() + bytes.size(), status);
+  }
+  return status;
+}
+
+std::string_view without_continue(std::string_view bytes) {
+  constexpr std::string_view end_of_header = "\r\n\r\n";
+  while (status_at_start_of(bytes) == status_at_start_of(continue_reply) &&
+         bytes.contains(end_of_header)) {
+    bytes.remove_prefix(bytes.find(end_of_header) + end_of_header.size());
+  }
+  return bytes;
+}
+
 HttpReader::HttpReader(Direction direction) : state_(std::make_unique<State>()) {
   state_->direction = direction;
 }
@@ -146,6 +172,19 @@ void HttpReader::end() { state_->has_ended = true; }
 std::optional<HttpMessage> HttpReader::next(bool answers_head) {
   return state_->direction == Direction::requests ? state_->next(state_->request, false)
                                                   : state_->next(state_->reply, answers_head);
+}
+
+const HttpMessage* HttpReader::unfinished() const {
+  const auto message_of = [](const auto& parser) {
+    return parser && parser->is_header_done() ? &parser->message : nullptr;
+  };
+  if (state_->is_broken) return nullptr;
+  return state_->direction == Direction::requests ? message_of(state_->request)
+                                                  : message_of(state_->reply);
+}
+
+bool HttpReader::is_idle() const {
+  return !state_->is_broken && state_->pending.empty() && !state_->request && !state_->reply;
 }
 
 }  // namespace bruit::workbench

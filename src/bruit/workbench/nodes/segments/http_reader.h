@@ -16,7 +16,8 @@ struct HttpMessage {
   std::string bytes{};  // as they were sent; empty beyond `raced_bytes_max`
   unsigned status = 0;
   bool has_retry_after = false;
-  bool keeps_alive = false;  // Its connection may have further messages.
+  bool keeps_alive = false;       // Its connection may have further messages.
+  bool expects_continue = false;  // Its sender may wait for a reply before it sends the body.
   // The beginning of its target, of the fields that an application sets, and of its body.
   std::string values{};
   std::vector<std::string> cookies{};  // that a reply sets, as NAME=VALUE
@@ -24,6 +25,13 @@ struct HttpMessage {
 
 // Whether the bytes begin with a whole request line.
 bool begins_http_request(std::string_view bytes);
+
+// The interim reply that lets a client send its body (RFC 9110, 10.1.1).
+inline constexpr std::string_view continue_reply = "HTTP/1.1 100 Continue\r\n\r\n";
+// Zero unless the bytes begin with a status line.
+unsigned status_at_start_of(std::string_view bytes);
+// What follows the whole replies with status 100 at their start.
+std::string_view without_continue(std::string_view bytes);
 
 class HttpReader {
  public:
@@ -40,6 +48,11 @@ class HttpReader {
   // The next whole message, apart from interim replies. A reply to HEAD has no body. It returns
   // nothing ever again once the bytes are no HTTP/1, or the protocol has changed.
   std::optional<HttpMessage> next(bool answers_head = false);
+  // The message for which next() is waiting, once its header is whole; otherwise null. It is never
+  // an interim reply, and is valid until the next call of next().
+  const HttpMessage* unfinished() const;
+  // Whether next() has returned all that was added, and further messages can follow.
+  bool is_idle() const;
 
  private:
   struct State;

@@ -33,6 +33,9 @@ void OwnRequest::on_arrival(const sandbox::WirePacket& packet, Time now) {
   if (packet.kind == Kind::accept && stage_ == Stage::connecting) stage_ = Stage::connected;
   const bool is_last = packet.kind == Kind::close || packet.kind == Kind::reset;
   if (reply_.bytes.size() <= raced_bytes_max) reply_.bytes += packet.bytes;
+  if (reader_.unfinished() == nullptr) {
+    reply_.bytes.erase(0, reply_.bytes.size() - without_continue(reply_.bytes).size());
+  }
   reader_.add(packet.bytes);
   if (is_last) reader_.end();
   const std::optional<HttpMessage> reply = reader_.next(request_.is_head);

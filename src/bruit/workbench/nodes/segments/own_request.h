@@ -28,7 +28,8 @@ class OwnRequest {
   bool has_connected() const { return stage_ >= Stage::connected; }
   const WholeRequest& request() const { return request_; }
   const LoadRequest& record() const { return record_; }
-  // What has arrived. It is cut short just beyond `raced_bytes_max`.
+  // What has arrived. It is cut short just beyond `raced_bytes_max`. It lacks "100 Continue",
+  // because a client gets the reply only after it has sent its body.
   const KeptReply& reply() const { return reply_; }
 
  private:

@@ -1,7 +1,6 @@
 #include "bruit/workbench/nodes/segments/request_relay.h"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <ranges>
 
@@ -15,16 +14,6 @@ namespace {
 // in the background, or a service that restarts, so gets the same time.
 constexpr Duration resend_gap = std::chrono::seconds(1);
 constexpr unsigned first_reply_status = 200;
-
-// Zero unless the bytes begin with a status line.
-unsigned status_at_start_of(std::string_view bytes) {
-  constexpr std::string_view version = "HTTP/1.1 ";
-  unsigned status = 0;
-  if (bytes.starts_with("HTTP/1.") && bytes.size() > version.size()) {
-    std::from_chars(bytes.data() + version.size(), bytes.data() + bytes.size(), status);
-  }
-  return status;
-}
 
 }  // namespace
 

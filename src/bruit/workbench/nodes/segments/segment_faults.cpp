@@ -12,14 +12,14 @@
 namespace bruit::workbench {
 namespace {
 
-// A client that ignores the status may still trip over an empty body.
-constexpr std::string_view refusal_reply =
+constexpr std::string_view refusal_header =
     "HTTP/1.1 503 Service Unavailable\r\n"
     "Content-Type: application/json\r\n"
     "Content-Length: 31\r\n"
     "Connection: close\r\n"
-    "\r\n"
-    R"({"error":"service unavailable"})";
+    "\r\n";
+// A client that ignores the status may still trip over an empty body.
+constexpr std::string_view refusal_body = R"({"error":"service unavailable"})";
 
 bool is_of_step_connection(const sandbox::WirePacket& packet) {
   return (packet.is_from_server ? packet.to : packet.from) == step_host;
@@ -65,7 +65,9 @@ void SegmentFaults::set_phase(Phase phase) {
 
 bool SegmentFaults::refuse(const sandbox::WirePacket& packet, sandbox::SendPlan& plan) {
   if (packet.is_from_server || !begins_http_request(packet.bytes)) return false;
-  refusal_.emplace(packet.connection, KeptReply{std::string(refusal_reply), /*closes=*/true});
+  KeptReply reply{std::string(refusal_header), /*closes=*/true};
+  if (!packet.bytes.starts_with("HEAD ")) reply.bytes += refusal_body;  // RFC 9110, 9.3.2
+  refusal_.emplace(packet.connection, std::move(reply), /*is_refusal=*/true);
   plan.is_swallowed = refusal_->takes(packet);
   return true;
 }
