@@ -80,6 +80,9 @@ class Segments {
   // The server sees the connection close, and the client notices nothing. What is in flight to the
   // client is dropped, and what it sends is discarded. From now on it gets only answer().
   virtual void detach(std::uint64_t connection) = 0;
+  // A client without a process takes the place of the connection's client, and the server notices
+  // nothing. So the connection stays open if the close of its client was swallowed.
+  virtual void adopt(std::uint64_t connection) = 0;
 
  protected:
   ~Segments() = default;

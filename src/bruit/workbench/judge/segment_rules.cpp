@@ -1,6 +1,7 @@
 #include "bruit/workbench/judge/segment_rules.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -154,6 +155,48 @@ void judge_stale_connection(ApplicationFindings& verdict, HostLink link, bool is
   verdict.findings.push_back(std::move(finding));
 }
 
+// A read may wait for the effect of a write, as a client does that polls for the result of its job.
+bool follows_failed_write(const ApplicationFindings& verdict, const AbandonedRequest& request) {
+  return request.only_reads &&
+         std::ranges::any_of(verdict.evidence.application->seen.segments.requests,
+                             [&](const LoadRequest& each) {
+                               return !each.only_reads &&
+                                      verdict.evidence.load_began + each.sent < request.abandoned &&
+                                      (each.status == 0 || each.status >= first_client_error);
+                             });
+}
+
+void judge_unanswered(ApplicationFindings& verdict, const UnansweredRequest& unanswered) {
+  using End = UnansweredRequest::End;
+  const auto& [request, waited, end] = unanswered;
+  const std::string_view kind = finding_kinds::unanswered_request;
+  const std::string& server = verdict.hosts[request.server];
+  const std::string length =
+      core::format_duration(std::chrono::floor<std::chrono::seconds>(waited));
+  const std::string cause = verdict.cause_at(request.abandoned);
+  const bool is_sure = end == End::never_answered && !follows_failed_write(verdict, request);
+  const Severity severity = is_sure ? Severity::violation : verdict.severity_of(kind);
+  Sentences text{
+      fmt::format("{} {} the request \"{}\" {}.", server,
+                  end == End::never_answered ? "never answered" : "needed too long for",
+                  request.label, cause),
+      fmt::format("{} stayed up, and had the whole request, which it answers without faults. In a "
+                  "rerun that kept the connection open, it {} after {}.",
+                  server, end == End::answered ? "replied" : "had not replied", length),
+      end == End::answered
+          ? "Give its calls a shorter timeout, or raise recovery-timeout in the file."
+          : "Look for a wait without a timeout, as for a lock, a pool or the reply to a lost "
+            "call."};
+  if (severity != Severity::violation) text = {fmt::to_string(fmt::join(text, " "))};
+  std::erase_if(verdict.findings, [&](const Verdict::Finding& each) {
+    return severity == Severity::violation && each.kind == finding_kinds::void_overlap;
+  });
+  Verdict::Finding& finding = verdict.add(kind, severity, std::move(text));
+  finding.node = server;
+  finding.time = request.abandoned - verdict.evidence.load_began;
+  finding.message = fmt::format("{} got no reply", request.label);
+}
+
 }  // namespace
 
 void judge_segments(ApplicationFindings& verdict) {
@@ -164,6 +207,11 @@ void judge_segments(ApplicationFindings& verdict) {
     const RepeatLoad* const repeat =
         find_fault<RepeatLoad>(*verdict.evidence.options.faults.scenario);
     judge_stale_connection(verdict, *seen.stale_link, repeat != nullptr && repeat->forgets);
+  }
+  for (const UnansweredRequest& request : record.unanswered) judge_unanswered(verdict, request);
+  if (record.has_interrupted_control) {
+    verdict.add(finding_kinds::interrupted, Severity::doubt,
+                {"The test was interrupted before its controls had ended."});
   }
   if (std::ranges::contains(seen.struck, 0)) {
     verdict.add(

@@ -119,6 +119,31 @@ struct PrivateFilesRecord {
   std::vector<std::string> volumes{};  // on those that no disk fault reaches
 };
 
+// An HTTP/1 request of the load, or one that bruit has sent in its name. Its server had received
+// all of it, had stayed up, and had not begun to reply when its client closed the connection.
+struct AbandonedRequest {
+  std::string label{};
+  std::uint64_t connection = 0;
+  std::uint32_t server = 0;
+  core::Time sent{};
+  core::Time abandoned{};
+  bool only_reads = false;
+};
+
+struct AbandonedRequests {
+  std::vector<AbandonedRequest> all{};  // in the order of `abandoned`
+  // When the server of RequestControl::kept_connection began to reply, closed it, or crashed.
+  std::optional<core::Time> kept_until{};
+};
+
+// An abandoned request that its controls have not excused.
+struct UnansweredRequest {
+  AbandonedRequest request{};
+  core::Duration waited{};  // since it was sent, in the control that has kept its connection open
+  enum class End : std::uint8_t { answered, never_answered, not_simulated };
+  End end = End::never_answered;  // after that time
+};
+
 struct ApplicationRecord {
   core::Time ended{};
   std::optional<FatalRun> fatal{};
@@ -130,7 +155,10 @@ struct ApplicationRecord {
   std::vector<CommandRun> late_checks{};      // They follow those that decide the verdict.
   std::optional<CommandRun> control_check{};  // as run_check_control() returns it
   std::set<std::pair<std::string, unsigned>> check_errors{};  // the ServerErrors of the last check
-  std::vector<ServiceExits> exits{};                          // of the hosts that had any
+  AbandonedRequests abandoned{};
+  std::vector<UnansweredRequest> unanswered{};  // as run_request_controls() returns them
+  bool has_interrupted_control = false;         // of those requests
+  std::vector<ServiceExits> exits{};            // of the hosts that had any
   std::vector<AssertionRecord> assertions{};
   std::uint64_t uncounted_assertions = 0;   // beyond the limit; none of them was violated
   std::uint64_t unreadable_assertions = 0;  // lines that were damaged or too long

@@ -60,6 +60,7 @@ inline constexpr std::string_view clean_exit = "clean-exit";
 inline constexpr std::string_view excused_exit = "excused-exit";
 inline constexpr std::string_view dead_service = "dead-service";
 inline constexpr std::string_view server_error = "server-error";
+inline constexpr std::string_view unanswered_request = "unanswered-request";
 inline constexpr std::string_view idle_connection = "idle-connection";
 inline constexpr std::string_view missed_segment = "missed-segment";
 inline constexpr std::string_view void_overlap = "void-overlap";

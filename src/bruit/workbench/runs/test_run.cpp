@@ -12,6 +12,7 @@
 #include "bruit/workbench/runs/conclusion.h"
 #include "bruit/workbench/runs/endless_retries.h"
 #include "bruit/workbench/runs/repeat_check.h"
+#include "bruit/workbench/runs/request_controls.h"
 #include "bruit/workbench/runs/sandboxed_run.h"
 #include "bruit/workbench/trace/fate_log.h"
 #include "bruit/workbench/trace/packet_printer.h"
@@ -39,6 +40,15 @@ Edn edn_of_effects(const LinkEffects& effects) {
   EdnMap counts;
   for (const auto& [name, count] : LinkEffects::fields()) counts.set(name, effects.*count);
   return counts;
+}
+
+// They tell whether the faults are to blame for what has become of the load.
+void run_load_controls(const Engine& engine, VirtualTimeReport& report, const ControlRuns& runs) {
+  if (!report.application || engine.early_end()) return;
+  ApplicationRecord& record = *report.application;
+  record.unanswered =
+      run_request_controls(engine.options(), record, report.seen, engine.started_at(), runs);
+  record.has_interrupted_control = runs.is_interrupted() && !record.abandoned.all.empty();
 }
 
 }  // namespace
@@ -96,6 +106,7 @@ TestRun run_test(const TestOptions& options, const Program& program,
       record->control_check = run_check_control(options, *record, program,
                                                 store.folder() / "control", on_progress, stop);
     }
+    run_load_controls(engine, report, {program, store.folder() / "rerun", on_progress, stop});
     report.add_to(extra);
     observed.record = {.seen = std::exchange(report.seen, {}), .repeatability = report.repeatability()};
     if (options.environment.date) extra.set("date", format_date(*options.environment.date));

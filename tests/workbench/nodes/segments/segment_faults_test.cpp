@@ -39,6 +39,7 @@ class SegmentFaultsTest : public testing::Test, public sandbox::Segments {
   }
   void close_client(std::uint64_t /*connection*/) override {}
   void detach(std::uint64_t /*connection*/) override { ADD_FAILURE() << "only the relay detaches"; }
+  void adopt(std::uint64_t /*connection*/) override { calls.emplace_back("adopt"); }
   void answer(std::uint64_t /*connection*/, std::string_view bytes, bool closes) override {
     calls.push_back("answer " + std::string(bytes) + (closes ? " and close" : ""));
   }

@@ -68,6 +68,7 @@ class Network final : public Segments {
   void close_client(std::uint64_t connection) override;
   void answer(std::uint64_t connection, std::string_view bytes, bool closes) override;
   void detach(std::uint64_t connection) override;
+  void adopt(std::uint64_t connection) override;
 
   // UDP (udp.cpp).
   // The datagram's source is only an address that the program has asked for, or 0.

@@ -131,6 +131,19 @@ void Network::detach(std::uint64_t connection) {
   set_timer(*client);
 }
 
+void Network::adopt(std::uint64_t connection) {
+  const Socket* const client = find(connection);
+  Socket* const server = client == nullptr ? nullptr : find(client->connection.peer);
+  if (server == nullptr) return;
+  Socket& stand_in = create(client->host, Protocol::tcp);
+  stand_in.state = Socket::State::open;
+  stand_in.is_own_client = true;
+  stand_in.local = client->local;
+  stand_in.remote = client->remote;
+  stand_in.connection.peer = server->id;
+  server->connection.peer = stand_in.id;
+}
+
 void Network::close_client(std::uint64_t connection) {
   Socket* const socket = find(connection);
   if (socket == nullptr || std::exchange(socket->is_closed, true)) return;

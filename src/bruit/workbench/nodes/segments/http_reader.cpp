@@ -19,6 +19,9 @@ namespace http = boost::beast::http;
 using Error = boost::beast::error_code;
 using Text = boost::beast::string_view;
 
+constexpr unsigned switching_protocols = 101;
+constexpr unsigned first_final_status = 200;
+
 // Their numbers say nothing about the application's data.
 constexpr std::array fields_of_protocol{http::field::content_length, http::field::content_type,
                                         http::field::date,           http::field::host,
@@ -106,8 +109,6 @@ struct HttpReader::State {
   template <bool IsRequest>
   std::optional<HttpMessage> next(std::optional<MessageParser<IsRequest>>& parser,
                                   bool skips_body) {
-    constexpr unsigned switching_protocols = 101;
-    constexpr unsigned first_final_status = 200;
     while (!is_broken && (!pending.empty() || (has_ended && parser))) {
       if (!parser) parser.emplace().skip(skips_body);
       if (!feed(*parser)) return std::nullopt;
@@ -153,6 +154,13 @@ std::string_view without_continue(std::string_view bytes) {
     bytes.remove_prefix(bytes.find(end_of_header) + end_of_header.size());
   }
   return bytes;
+}
+
+bool is_interim_reply(std::string_view bytes) {
+  const std::string_view rest = without_continue(bytes);
+  const unsigned status = status_at_start_of(rest);
+  return rest.empty() ||
+         (status != 0 && status < first_final_status && status != switching_protocols);
 }
 
 HttpReader::HttpReader(Direction direction) : state_(std::make_unique<State>()) {

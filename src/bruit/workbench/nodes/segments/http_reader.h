@@ -32,6 +32,8 @@ inline constexpr std::string_view continue_reply = "HTTP/1.1 100 Continue\r\n\r\
 unsigned status_at_start_of(std::string_view bytes);
 // What follows the whole replies with status 100 at their start.
 std::string_view without_continue(std::string_view bytes);
+// Whether the bytes only announce a reply. An upgrade is the reply itself.
+bool is_interim_reply(std::string_view bytes);
 
 class HttpReader {
  public:

@@ -72,8 +72,8 @@ void LoadRequests::take_requests(Connection& connection, const sandbox::WirePack
         .needs_previous_reply =
             reply && needs_reply(*request, *reply, latest_values_, !requests_.back().only_reads)};
     if (!record.is_too_large) {
-      open_[requests_.size()] = {record.label, packet.destination, std::move(request->bytes),
-                                 is_head, request->keeps_alive};
+      open_[requests_.size()] = {record.label, packet.destination,   std::move(request->bytes),
+                                 is_head,      request->keeps_alive, record.only_reads};
     }
     requests_.push_back(record);
     latest_values_ = std::move(request->values);

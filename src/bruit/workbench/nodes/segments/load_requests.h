@@ -24,6 +24,7 @@ struct WholeRequest {
   std::string bytes{};
   bool is_head = false;
   bool keeps_alive = false;
+  bool only_reads = false;  // as in LoadRequest
 };
 
 class LoadRequests {

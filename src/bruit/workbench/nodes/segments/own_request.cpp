@@ -8,7 +8,8 @@
 namespace bruit::workbench {
 
 OwnRequest::OwnRequest(WholeRequest request)
-    : request_(std::move(request)), record_{.label = request_.label} {}
+    : request_(std::move(request)),
+      record_{.label = request_.label, .only_reads = request_.only_reads} {}
 
 void OwnRequest::advance(sandbox::Segments& network, Time now) {
   if (stage_ == Stage::waiting) {

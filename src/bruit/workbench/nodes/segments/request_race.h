@@ -38,6 +38,8 @@ class RequestRace {
   void on_hold(const sandbox::WirePacket& packet) { record_.held = packet.order; }
   // Whether bruit has opened the connection of the packet.
   bool owns(const sandbox::WirePacket& packet) const;
+  // The copy, or the load's next request.
+  const OwnRequest& other() const { return other_; }
   // Whether the load has got its reply.
   bool is_over() const { return is_over_; }
 

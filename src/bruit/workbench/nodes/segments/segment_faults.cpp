@@ -140,11 +140,15 @@ void SegmentFaults::strike(const sandbox::WirePacket& packet, sandbox::SendPlan&
 }
 
 void SegmentFaults::follow_load(const sandbox::WirePacket& packet) {
-  if (phase_ != Phase::load || !is_of_step_connection(packet) || is_race_acting_ ||
-      (race_ && race_->owns(packet))) {
-    return;
+  if (phase_ != Phase::load || !is_of_step_connection(packet)) return;
+  if (race_ && race_->other().owns(packet) && !packet.is_from_server && !packet.bytes.empty()) {
+    watch_.on_request(race_->other().record(), packet);
   }
+  if (is_race_acting_ || (race_ && race_->owns(packet))) return;
+  const std::vector<LoadRequest>& all = requests_.requests();
+  const std::size_t known = all.size();
   requests_.on_send(packet);
+  if (all.size() > known && !all.back().ended) watch_.on_request(all.back(), packet);
   if (awaited_request_ && !next_request_ && requests_.open().contains(*awaited_request_)) {
     next_request_ = requests_.open().at(*awaited_request_);
   }
@@ -173,6 +177,7 @@ void SegmentFaults::follow_rest(const sandbox::WirePacket& packet, Duration idle
 sandbox::SendPlan SegmentFaults::on_send(const sandbox::WirePacket& packet, Duration idle) {
   sandbox::SendPlan plan;
   if (relay_ && is_of_step_connection(packet)) relay_->on_send(packet, plan);
+  if (is_of_step_connection(packet)) watch_.on_send(packet, plan);
   if (packet.kind == sandbox::WirePacket::Kind::reset) return plan;
   if (race_) race_->on_send(packet, plan);
   if (refusal_ && refusal_->takes(packet)) plan.is_swallowed = true;
@@ -191,6 +196,7 @@ sandbox::SendPlan SegmentFaults::on_send(const sandbox::WirePacket& packet, Dura
 void SegmentFaults::on_arrival(const sandbox::WirePacket& packet, Time now) {
   if (race_) race_->on_arrival(packet, now);
   if (relay_) relay_->on_arrival(packet, now);
+  watch_.on_arrival(packet, now);
 }
 
 Time SegmentFaults::act(sandbox::Segments& network, Time now) {
@@ -200,6 +206,7 @@ Time SegmentFaults::act(sandbox::Segments& network, Time now) {
   is_race_acting_ = true;
   if (race_) due = std::min(due, race_->act(network, now));
   is_race_acting_ = false;
+  watch_.act(network);
   return due;
 }
 

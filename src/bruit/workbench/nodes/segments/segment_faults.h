@@ -11,6 +11,7 @@
 #include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/nodes/segments/request_race.h"
 #include "bruit/workbench/nodes/segments/request_relay.h"
+#include "bruit/workbench/nodes/segments/request_watch.h"
 
 namespace bruit::workbench {
 
@@ -46,6 +47,9 @@ class SegmentFaults {
   void begin_check(const std::optional<ServerErrors>& usual) { relay_.emplace(usual); }
   // Those of its latest attempt.
   ServerErrors check_errors() const { return relay_ ? relay_->errors() : ServerErrors(); }
+
+  RequestWatch& watch() { return watch_; }
+  const RequestWatch& watch() const { return watch_; }
 
   // What the host of an application's steps is doing.
   enum class Phase : std::uint8_t { other, load, rest };
@@ -93,6 +97,7 @@ class SegmentFaults {
   std::optional<std::size_t> awaited_request_;  // its position in `requests_`
   std::optional<Interception> refusal_;
   std::optional<RequestRelay> relay_;
+  RequestWatch watch_;
   SegmentObservations seen_;
 };
 
