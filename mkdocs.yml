@@ -44,6 +44,7 @@ nav:
       - Applications and servers:
           - workbench/applications.md
           - workbench/test-suites.md
+          - workbench/lost-data.md
           - workbench/races.md
           - workbench/images.md
           - workbench/writing-a-check.md

@@ -202,7 +202,7 @@ TEST(ExploreCommand, LeavesTheScheduleOfTheRunInWhichItBreaksOff) {
   EXPECT_THAT(content(folder.path() / "err"),
               HasSubstr("the run crashed: Aborted; its schedule is in found.txt:\n  bruit sim "));
   const std::string schedule = content(folder.path() / "found.txt");
-  EXPECT_THAT(schedule, HasSubstr("\nscenario 1\n"));
+  EXPECT_THAT(schedule, HasSubstr("\nscenario 10\n"));
   EXPECT_THAT(schedule, HasSubstr("# bruit sim --strategy reliable-flood"));
 }
 

@@ -65,7 +65,7 @@ bool mixes_kill_with_disk_error(const Scenario& scenario) {
   return replaced != scenario;
 }
 
-TEST(DiskCases, TheirLinesSurviveBeingWrittenAndNeedVersion6) {
+TEST(DiskCases, TheirLinesSurviveBeingWritten) {
   const HuntCase test;
   const auto cut = [](PowerLoss loss) { return Kill{.cuts_power = true, .loss = std::move(loss)}; };
   for (const Fault& fault :
@@ -74,7 +74,7 @@ TEST(DiskCases, TheirLinesSurviveBeingWrittenAndNeedVersion6) {
                           SetDisk{0, {.failing = true}}}) {
     const Scenario scenario{.faults = {{{}, fault}}, .operations = {}};
     const std::string text = to_text(scenario, numbered_nodes(1));
-    EXPECT_THAT(text, testing::StartsWith("scenario 6\n"));
+    EXPECT_THAT(text, testing::StartsWith("scenario 10\n"));
     EXPECT_EQ(read_back(text, test), scenario) << text;
   }
   for (const std::string words : {"undo", "undo 0", "undo 1 undo 2", "tear x", "keep a%2", "x 1"}) {
@@ -82,7 +82,7 @@ TEST(DiskCases, TheirLinesSurviveBeingWrittenAndNeedVersion6) {
   }
 }
 
-TEST(DiskCases, LinesThatCountCallsSurviveBeingWrittenAndNeedVersion7) {
+TEST(DiskCases, LinesThatCountCallsSurviveBeingWritten) {
   const HuntCase test;
   for (const Fault& fault :
        std::vector<Fault>{Kill{.before_change = 3},
@@ -91,7 +91,7 @@ TEST(DiskCases, LinesThatCountCallsSurviveBeingWrittenAndNeedVersion7) {
                           SetDisk{0, {.full = true, .free_blocks = 20}}}) {
     const Scenario scenario{.faults = {{{}, fault}}, .operations = {}};
     const std::string text = to_text(scenario, numbered_nodes(1));
-    EXPECT_THAT(text, testing::StartsWith("scenario 7\n"));
+    EXPECT_THAT(text, testing::StartsWith("scenario 10\n"));
     EXPECT_EQ(read_back(text, test), scenario) << text;
     EXPECT_TRUE(needs_sandbox(scenario));
   }

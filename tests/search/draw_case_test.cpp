@@ -135,11 +135,11 @@ TEST(DrawCase, ASyncPrecedesEveryPowerCutHoweverTheTestIsShrunk) {
   std::vector<HuntCase> tests = smaller_cases(draw_cluster_pilot(plan, 0));
   for (std::uint64_t number = 0; number < 20; ++number) tests.push_back(draw_case(plan, number));
   for (const HuntCase& test : tests) {
-    EXPECT_EQ(schedule_of(test).starts_with("scenario 5\n0s              sync\n"),
+    EXPECT_EQ(schedule_of(test).starts_with("scenario 10\n0s              sync\n"),
               has_power_cut(test.scenario));
   }
   plan.syncs_first = false;
-  EXPECT_THAT(schedule_of(draw_cluster_pilot(plan, 0)), testing::StartsWith("scenario 4"));
+  EXPECT_THAT(schedule_of(draw_cluster_pilot(plan, 0)), testing::Not(testing::HasSubstr(" sync\n")));
 }
 
 TEST(AimedCases, RepeatThePilotUpToJustAfterAReply) {

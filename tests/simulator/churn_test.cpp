@@ -204,14 +204,12 @@ TEST(ChurnInvariants, RostersMustListTheRunningMembersInOneOrder) {
   EXPECT_THAT(check({1, a, false, {a}}), Optional(HasSubstr("n0 and n1 have the same member id")));
 }
 
-TEST(ChurnSchedule, IsWrittenAsVersion2AndReadBack) {
+TEST(ChurnSchedule, IsWrittenAndReadBack) {
   const TestOptions test = six_nodes(0, false).test;
   const Scenario scenario = parse("1s leave n1\n2s join n1\n3s Remove n2 by n4\n4s move n0", test);
   EXPECT_EQ(scenario.faults[2].fault, Fault(RemoveMember{.node = 4, .removed = 2}));
   const std::string text = to_text(scenario, test.load.nodes);
-  EXPECT_TRUE(text.starts_with("scenario 2\n"));
   EXPECT_EQ(parse_scenario(text, {.nodes = test.load.nodes, .time_limit = 1min}), scenario);
-  EXPECT_TRUE(to_text(parse("1s kill n1", test), test.load.nodes).starts_with("scenario 1\n"));
   for (const char* line : {"1s left n1", "1s remove n1", "1s remove n1 by n1", "1s join"}) {
     EXPECT_THROW(parse(line, test), ScenarioError) << line;
   }

@@ -134,10 +134,10 @@ TEST(Congestion, IsAmongAllFaultsAndNeverRaisesTheCapacity) {
   }
 }
 
-TEST(Congestion, NeedsVersion6OfASchedule) {
+TEST(Congestion, IsWrittenAsAScheduleAndReadBack) {
   const Scenario scenario = parse("1s capacity 200/s\n2s capacity usual");
   const std::string text = to_text(scenario, numbered_nodes(5));
-  EXPECT_THAT(text, StartsWith("scenario 6\n"));
+  EXPECT_THAT(text, StartsWith("scenario 10\n"));
   EXPECT_EQ(parse_scenario(text, {.nodes = numbered_nodes(5), .time_limit = 3s}), scenario);
   EXPECT_EQ(parse("1s Congestion 200\n2s Capacity Usual"), scenario);
   for (const char* line : {"1s capacity", "1s capacity 0/s", "1s capacity 2.5/s",

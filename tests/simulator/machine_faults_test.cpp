@@ -178,7 +178,7 @@ TEST(MachineFaults, AValueThatWaitsForRoomDuringAWriteDoesNotKeepItsMemberBusy) 
   EXPECT_THAT(run.nodes_with<member_event::Acknowledged>(), ElementsAre(0, 0));
 }
 
-TEST(MachineFaultSchedule, IsWrittenAsVersion3AndReadBack) {
+TEST(MachineFaultSchedule, IsWrittenAndReadBack) {
   const std::vector<std::string> nodes = numbered_nodes(3);
   for (const char* line : {"slow-link n0 <-> n1,n2 2000B/s", "slow-link n0 -> n1 unlimited",
                            "clock n1 step -24h", "clock n1 step +1.5s", "suspend n2", "snapshot n0",
@@ -186,7 +186,6 @@ TEST(MachineFaultSchedule, IsWrittenAsVersion3AndReadBack) {
     const Scenario scenario = parse(std::string("1s ") + line);
     EXPECT_EQ(to_text(scenario.faults.at(0).fault, nodes), line);
     const std::string text = to_text(scenario, nodes);
-    EXPECT_TRUE(text.starts_with("scenario 3\n")) << text;
     EXPECT_EQ(parse_scenario(text, {.nodes = nodes, .time_limit = 1min}), scenario);
     EXPECT_EQ(needs_open_cluster(scenario), !has_fault<SetLinkRate>(scenario)) << line;
   }

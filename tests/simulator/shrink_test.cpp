@@ -210,7 +210,7 @@ TEST(Shrink, KeepsFaultsOfSingleMessagesBetweenTheNodesThatStay) {
   ASSERT_TRUE(shrunk.has_value());
   EXPECT_EQ(to_string(shrunk->failure), "no loss");
   EXPECT_EQ(to_text(*shrunk->options.test.faults.scenario, shrunk->options.test.load.nodes),
-            "scenario 1\n"
+            "scenario 10\n"
             "0s              lose n0 -> n1 message 2\n"
             "1s              client 0 broadcast\n"
             "2s              client 0 broadcast\n");

@@ -37,7 +37,7 @@ class ApplicationCase(Case):
 
     def faults(self, *lines):
         path = self.directory / "faults.txt"
-        path.write_text("\n".join(["scenario 9", *lines, ""]))
+        path.write_text("\n".join(["scenario 10", *lines, ""]))
         return ["--schedule", path]
 
     def seen(self, run="store/latest"):

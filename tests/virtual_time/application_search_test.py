@@ -91,7 +91,7 @@ class Kinds(ApplicationCase):
         self.assertEqual(results["untried"], ["race", "refuse"])  # The load has no HTTP.
         counts["loss"] += results["with_idle_fault"]["loss"]  # Chance decides whether it meets one of so few packets.
         self.assertLessEqual({kind for kind, count in counts.items() if count < 3},
-                             {"fragment", "race", "idle", "refuse", "quiet-power-cut"})
+                             {"fragment", "race", "idle", "refuse", "quiet-power-cut", "between"})
 
     def test_shrinking_keeps_the_message(self):
         # A short outage makes the load fail too, but for another reason.

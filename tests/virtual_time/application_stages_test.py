@@ -42,7 +42,7 @@ class Opening(StageCase):
         self.write({"store": f"trap 'rm $BRUIT_DIR/words; exit' TERM; {SMALL} store synced & wait"}, **steps)
         results = self.find(aim="stop middle store")
         self.assertIn("store was stopped with SIGTERM", results["why"])
-        self.assertIn("\nscenario 7\n", Path(results["finding"]).read_text())
+        self.assertIn("\nscenario 10\n", Path(results["finding"]).read_text())
         self.bruit("replay", results["finding"], status=1)
         self.write({"store": f"{SMALL} store synced"}, **steps)
         self.bruit("replay", results["finding"], "--tests", 6)

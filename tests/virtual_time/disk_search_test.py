@@ -34,7 +34,7 @@ class Kinds(DiskSearch):
 
     def test_a_torn_record_is_found(self):
         run = self.check("records", "torn-write", "a record is damaged", "log was not synced")
-        self.assertRegex(run.schedule, r"(?s)\nscenario 6\n.* power-cut n0 tear \d+\n")
+        self.assertRegex(run.schedule, r"(?s)\nscenario 10\n.* power-cut n0 tear \d+\n")
         self.assertLess(run.results["operations"], 16, "a burst of the pilot has so many")
 
     def test_a_lost_rename_is_found(self):
@@ -80,7 +80,7 @@ class Kinds(DiskSearch):
 class Calls(DiskSearch):
     def test_a_write_to_a_new_file_is_cut_short(self):
         run = self.check("cut-copy", "disk-full", r"write\(\) on set.new wrote only \d+ of", tests=40, shrinks=8)
-        self.assertRegex(run.schedule, r"(?s)\nscenario 7\n.* disk n0 full after \d blocks?\n")
+        self.assertRegex(run.schedule, r"(?s)\nscenario 10\n.* disk n0 full after \d blocks?\n")
 
     def test_it_is_cut_short_even_if_only_an_aged_store_has_long_writes(self):
         self.check("cut-later", "disk-full", r"write\(\) on set.new wrote only", correct=(), tests=100, shrinks=0)

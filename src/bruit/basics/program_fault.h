@@ -114,8 +114,30 @@ struct RunLoad {
   friend bool operator==(const RunLoad&, const RunLoad&) = default;
 };
 
+// An outage that the load of an application cannot notice. bruit holds the reply to one of its
+// HTTP/1 requests, and stops its clock. A service crashes, restarts and recovers, and only then
+// does the load get that reply. From then on, bruit resends the requests that meet a passing error.
+struct HideOutage {
+  enum class Crash : std::uint8_t { none, kill, power_cut };
+
+  static constexpr core::Duration usual_wait = std::chrono::seconds(5);
+  static constexpr core::Duration length_max = std::chrono::hours(24);  // of `rest` and `wait`
+
+  Crash crash = Crash::kill;
+  std::uint32_t host = 1;  // of a service
+  // Among the load's requests, counted from 1. With 0, the load begins only after the outage.
+  std::uint32_t request = 0;
+  core::Duration rest{};             // from the reply to the crash
+  core::Duration wait = usual_wait;  // from when the services listen again
+  bool repeats_setup = false;        // `setup` runs again after the wait. It needs `request` 0.
+  // The load gets statuses from 500 up without faults too. A rehearsal finds them, and no request
+  // is resent for these.
+  bool expects_errors = false;
+  friend bool operator==(const HideOutage&, const HideOutage&) = default;
+};
+
 using ProgramFault = std::variant<SetPreemption, SyncDisks, StrikeSegment, FragmentSegments,
-                                  RepeatLoad, OverlapRequests, RunLoad>;
+                                  RepeatLoad, OverlapRequests, RunLoad, HideOutage>;
 
 template <typename Struct, typename Variant = ProgramFault>
 inline constexpr bool is_program_fault = false;

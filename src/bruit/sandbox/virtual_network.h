@@ -83,6 +83,8 @@ class Segments {
   // A client without a process takes the place of the connection's client, and the server notices
   // nothing. So the connection stays open if the close of its client was swallowed.
   virtual void adopt(std::uint64_t connection) = 0;
+  // By host, on how many TCP ports it listens.
+  virtual std::vector<std::size_t> listening_ports() const = 0;
 
  protected:
   ~Segments() = default;

@@ -234,7 +234,7 @@ void SearchCoverage::add_fault_gaps(const HuntPlan& plan, const HuntProgress& pr
                                 progress.rounds.size > 0 && with_any_fault_ >= tests_min;
     // One test tries all that these have to offer, or most of it.
     const bool is_single = (kind == FaultKind::idle || kind == FaultKind::fragment ||
-                            kind == FaultKind::quiet_power_cut) &&
+                            kind == FaultKind::quiet_power_cut || kind == FaultKind::between) &&
                            with_fault_[static_cast<std::size_t>(kind)] > 0;
     if (plan.allows(kind) && !is_tried(kind) && !has_no_moment && !has_no_request && !is_single) {
       gaps.push_back(describe_gap(kind, plan, progress));

@@ -126,6 +126,7 @@ struct RoundProgress {
   std::uint64_t packet_groups = 0;
   std::uint64_t request_groups = 0;  // that a race can copy
   std::uint64_t call_groups = 0;     // of HTTP requests between services
+  std::uint64_t held_groups = 0;  // of replies at which `between` can strike a service
   UnracedRequests unraced{};
   bool has_rival_segments = false;  // as in further_pilots.h
   std::uint64_t disk_calls = 0;  // changes and syncs

@@ -33,7 +33,7 @@ bool have_same_target(const Fault& end, const Fault& begin) {
 Scenario whole_scenario(const HuntCase& test) {
   Scenario scenario = test.scenario;
   if (test.syncs_first && test.time == HuntTime::virtual_time &&
-      has_fault<Kill, SetDisk>(scenario)) {
+      has_fault<Kill, SetDisk, HideOutage>(scenario)) {
     scenario.faults.insert(
         std::ranges::partition_point(scenario.faults, &TimedFault::precedes_load),
         {{}, SyncDisks{}});

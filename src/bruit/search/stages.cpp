@@ -231,6 +231,11 @@ PlannedTests plan_series(SearchState& state) {
       state, [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::series; });
 }
 
+PlannedTests plan_hidden_outages(SearchState& state) {
+  return aim_at(
+      state, [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::between; });
+}
+
 // They count as tests of their stage, because no other stage waits for them.
 PlannedTests plan_further_pilots(SearchState& state) {
   constexpr std::uint64_t first_number = std::uint64_t{1} << 32U;  // above those of the rounds
@@ -357,6 +362,7 @@ constexpr auto stage_table = std::to_array<StageRow>({
     {SearchStage::aimed, Awaits::pilots, has_strikes, plan_refusals, Lane::refusal},
     {SearchStage::opening, Awaits::pilots, has_strikes, plan_quiet_cuts, Lane::rest},
     {SearchStage::opening, Awaits::pilots, has_strikes, plan_series, Lane::rest},
+    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_hidden_outages, Lane::between},
     {SearchStage::random, Awaits::nothing, is_filled, plan_random, Lane::last},
     {SearchStage::again, Awaits::all, has_pilots, plan_second_faults, Lane::last},
     {SearchStage::races, Awaits::nothing, has_strikes, plan_further_late_segments, Lane::last},
@@ -393,6 +399,7 @@ void SearchState::observe_strike(const HuntCase& test, const TestOutcome& outcom
   if (repeat != nullptr && repeat->is_plain())
     closing_links = outcome.record.seen.segments.closing_links;
   if (!hosts || test.aims.front().changes > young_changes) return;
+  if (has_fault<HideOutage>(test.scenario)) return;  // A second fault would excuse its load.
   Pilot parent = hosts->repeated_by(test);
   parent.services.resize(test.nodes, parent.services.back());
   parent.changes = test.aims.front().changes;

@@ -59,6 +59,7 @@ struct StageRow {
     pair,
     rest,
     refusal,
+    between,
     opening,
     packets,
     disks,

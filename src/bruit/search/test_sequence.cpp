@@ -132,6 +132,7 @@ void TestSequence::note_pilot(const HuntCase& pilot, const TestOutcome& outcome,
     if (site.place == StrikePlace::packet) ++progress.packet_groups;
     if (site.place == StrikePlace::request) ++progress.request_groups;
     if (site.place == StrikePlace::call) ++progress.call_groups;
+    if (site.place == StrikePlace::between && !site.group.empty()) ++progress.held_groups;
     if (site.place == StrikePlace::change || site.place == StrikePlace::sync)
       progress.disk_calls += moments.size();
   }
@@ -144,6 +145,7 @@ void TestSequence::note_reach(RoundProgress& progress) const {
        {StrikePlace::request, "moments for a race"},
        {StrikePlace::pair, "moments for an overlap"},
        {StrikePlace::call, "requests that could be refused"},
+       {StrikePlace::between, "moments for an outage between requests"},
        {StrikePlace::change, "changes of files"},
        {StrikePlace::sync, "syncs"},
        {StrikePlace::setup, "moments of `setup`"}});

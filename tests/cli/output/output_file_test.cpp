@@ -36,7 +36,7 @@ TEST(OutputFiles, AreAloneOnStdout) {
     EXPECT_NO_THROW(boost::json::parse(json.out));
   }
   EXPECT_THAT(run_bruit({"sim", "--seed", "1", "--time-limit", "1", "--write-schedule", "-"}).out,
-              testing::EndsWith("scenario 1\n"));
+              testing::EndsWith("scenario 10\n"));
 }
 
 TEST(OutputFiles, OfTwoKindsDoNotShareStdout) {

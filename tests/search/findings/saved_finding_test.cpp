@@ -50,6 +50,13 @@ std::string edited(std::string_view from, std::string_view to) {
   return text.replace(text.find(from), from.size(), to);
 }
 
+// Its schedules then have the current version.
+std::string written_again() {
+  constexpr std::string_view original = "#> scenario 4";
+  std::string text = edited("\nscenario 4", "\nscenario 10");
+  return text.replace(text.find(original), original.size(), "#> scenario 10");
+}
+
 std::string error_in(const std::string& text) {
   try {
     static_cast<void>(parse_finding(text));
@@ -71,7 +78,7 @@ TEST(SavedFinding, ReadsFormat1AndWritesItAgain) {
   EXPECT_EQ(finding.original.aims.front().kind, FaultKind::power_cut);
   EXPECT_EQ(finding.original_fails, 7U);
   EXPECT_EQ(finding.search_line, 9U);
-  EXPECT_EQ(to_text(finding), format_1);
+  EXPECT_EQ(to_text(finding), written_again());
 }
 
 TEST(SavedFinding, Format5HasTheIdentitiesOfItsFailures) {
@@ -126,7 +133,7 @@ TEST(SavedFinding, SurvivesEditorsAndNotes) {
        {windows, "# Found on Monday: see the ticket\n# -----\n" + std::string(format_1),
         edited("# test: -w lin-kv --node-count 3", "#Test:\t--workload lin-kv  --node-count=3"),
         std::string(format_1.substr(0, format_1.size() - 1))}) {
-    EXPECT_EQ(to_text(parse_finding(text)), format_1) << text;
+    EXPECT_EQ(to_text(parse_finding(text)), written_again()) << text;
   }
 }
 
@@ -164,7 +171,7 @@ TEST(SavedFinding, AWrappedOrTruncatedFileIsNeverReadAsAnotherTest) {
       if (error_in(text) != "no error") continue;
       SavedFinding finding = parse_finding(text);
       finding.verdict = verdict;
-      EXPECT_EQ(to_text(finding), format_1) << text;
+      EXPECT_EQ(to_text(finding), written_again()) << text;
     }
   }
 }

@@ -46,9 +46,6 @@ TEST(FaultKinds, EachSelectedKindGivesFaultsThatAScheduleCanHold) {
     const Scenario scenario = generate_faults(options);
     EXPECT_FALSE(scenario.faults.empty()) << row.name;
     const std::string text = to_text(scenario, options.load.nodes);
-    // Free blocks on a full disk are newer than that kind.
-    const int version = row.kind == FaultKind::disk_full ? 7 : row.schedule_version;
-    EXPECT_THAT(text, testing::StartsWith(scenario_header_of(version))) << row.name;
     EXPECT_EQ(
         parse_scenario(text, {.nodes = options.load.nodes, .time_limit = options.load.time_limit}),
         scenario)

@@ -45,7 +45,7 @@ class ScenarioText : public testing::Test {
   const std::vector<std::string> names_ = numbered_nodes(5);
 };
 
-TEST_F(ScenarioText, TheFaultsOfSegmentsAreWrittenAsVersion8) {
+TEST_F(ScenarioText, TheFaultsOfSegmentsAreWrittenAndReadBack) {
   const ScenarioBounds bounds{names_, 1, seconds(20), Workload::application};
   for (const std::string line :
        {"late n0 -> n1 segment 3 by 12ms", "race n0 -> n1 segment 1",
@@ -54,7 +54,7 @@ TEST_F(ScenarioText, TheFaultsOfSegmentsAreWrittenAsVersion8) {
         "idle 400s forget", "idle 400s close n2 -> n1"}) {
     const Scenario scenario = parse_scenario("scenario 8\n0s " + line, bounds);
     EXPECT_THAT(to_text(scenario, names_),
-                testing::AllOf(StartsWith("scenario 8\n"), HasSubstr(" " + line + "\n")));
+                testing::AllOf(StartsWith("scenario 10\n"), HasSubstr(" " + line + "\n")));
   }
   for (const std::string line :
        {"late n0 -> n1 segment 0 by 1ms", "late n0 -> n1 segment 1", "late n0 -> n0 segment 1 by 1s",
@@ -64,7 +64,7 @@ TEST_F(ScenarioText, TheFaultsOfSegmentsAreWrittenAsVersion8) {
   }
 }
 
-TEST_F(ScenarioText, OverlapsRefusalsAndFurtherLoadsAreWrittenAsVersion9) {
+TEST_F(ScenarioText, OverlapsRefusalsAndFurtherLoadsAreWrittenAndReadBack) {
   const ScenarioBounds bounds{names_, 1, seconds(20), Workload::application};
   for (const std::string line :
        {"race n0 -> n1 segment 1 to n2", "race n1 -> n3 segment 2 to n2 by 100ms",
@@ -74,7 +74,7 @@ TEST_F(ScenarioText, OverlapsRefusalsAndFurtherLoadsAreWrittenAsVersion9) {
         "refuse n1 -> n2 segment 3", "idle 400s drop", "load"}) {
     const Scenario scenario = parse_scenario("scenario 9\n0s " + line, bounds);
     EXPECT_THAT(to_text(scenario, names_),
-                testing::AllOf(StartsWith("scenario 9\n"), HasSubstr(" " + line + "\n")));
+                testing::AllOf(StartsWith("scenario 10\n"), HasSubstr(" " + line + "\n")));
   }
   for (const std::string line :
        {"race n0 -> n1 segment 1 to n0", "race n0 -> n1 segment 1 to", "overlap n0 -> n1",
@@ -85,30 +85,59 @@ TEST_F(ScenarioText, OverlapsRefusalsAndFurtherLoadsAreWrittenAsVersion9) {
   }
 }
 
-TEST_F(ScenarioText, AnOperationForANodeNeedsVersion4) {
+TEST_F(ScenarioText, AHiddenOutageIsWrittenAndReadBack) {
+  const ScenarioBounds bounds{names_, 1, seconds(20), Workload::application};
+  for (const std::string line :
+       {"between kill n1 at reply 3", "between spare n1 at start",
+        "between power-cut n2 at reply 1 after 5s wait 7s expecting errors",
+        "between kill n1 at start wait 0s then setup expecting errors"}) {
+    EXPECT_THAT(to_text(parse_scenario("scenario 10\n0s " + line, bounds), names_),
+                HasSubstr(" " + line + "\n"));
+  }
+  for (const std::string line :
+       {"0s between", "0s between kill n0 at start", "0s between stop n1 at start",
+        "0s between kill n1 at reply", "0s between kill n1 at reply 0",
+        "0s between kill n1 at reply 1 then setup", "0s between kill n1 at start wait",
+        "0s between kill n1 at start wait 25h", "0s between kill n1 at start wait 1s after 1s",
+        "1s between kill n1 at start", "setup 0s between kill n1 at start",
+        "0s between kill n1 at start\n0s between kill n2 at start",
+        "0s between kill n1 at start\n0s race n0 -> n1 segment 1"}) {
+    EXPECT_THROW(parse_scenario("scenario 10\n" + line, bounds), ScenarioError) << line;
+  }
+}
+
+TEST_F(ScenarioText, EveryVersionIsReadAndTheCurrentOneIsWritten) {
+  for (int version = 1; version <= 10; ++version) {
+    EXPECT_EQ(to_text(parse("scenario " + std::to_string(version) + "\n1s heal\n"), names_),
+              "scenario 10\n1s              heal\n");
+  }
+  EXPECT_THAT(error_of("scenario 11\n"), HasSubstr("The versions are 1 to 10"));
+}
+
+TEST_F(ScenarioText, AnOperationCanNameANode) {
   const Scenario scenario = parse("scenario 4\n1s client n3 read\n1s client 3 read\n");
   EXPECT_EQ(scenario.operations->front().client, 3U);
   EXPECT_TRUE(scenario.operations->front().is_for_node);
   EXPECT_FALSE(scenario.operations->back().is_for_node);
-  EXPECT_THAT(to_text(scenario, names_), StartsWith("scenario 4\n"));
+  EXPECT_THAT(to_text(scenario, names_), StartsWith("scenario 10\n"));
   EXPECT_EQ(parse(to_text(scenario, names_)), scenario);
   EXPECT_THAT(error_of_line("1s client n9 read"), HasSubstr("below 5, or a node"));
 }
 
-TEST_F(ScenarioText, PowerCutsAndPreemptionNeedVersion4) {
+TEST_F(ScenarioText, PowerCutsAndPreemptionAreWrittenAndReadBack) {
   for (const Fault& fault :
        {Fault(Kill{.node = 2, .cuts_power = true}), Fault(SetPreemption{0.05})}) {
     const Scenario scenario{.faults = {{seconds(1), fault}}, .operations = {}};
-    EXPECT_THAT(to_text(scenario, names_), StartsWith("scenario 4\n"));
+    EXPECT_THAT(to_text(scenario, names_), StartsWith("scenario 10\n"));
     EXPECT_EQ(parse(to_text(scenario, names_)), scenario);
   }
   EXPECT_THAT(error_of_line("1s power-cut"), HasSubstr("power-cut NODE"));
   EXPECT_THAT(error_of_line("1s preempt 2"), HasSubstr("not a probability"));
 }
 
-TEST_F(ScenarioText, ASyncNeedsVersion5) {
+TEST_F(ScenarioText, ASyncIsWrittenAndReadBack) {
   const Scenario scenario{.faults = {{{}, SyncDisks{}}}, .operations = {}};
-  EXPECT_THAT(to_text(scenario, names_), StartsWith("scenario 5\n"));
+  EXPECT_THAT(to_text(scenario, names_), StartsWith("scenario 10\n"));
   EXPECT_EQ(parse(to_text(scenario, names_)), scenario);
   EXPECT_THAT(error_of_line("1s sync n0"), HasSubstr("expected `sync`"));
 }
@@ -199,7 +228,7 @@ TEST_F(ScenarioText, IsWhatPeopleWouldWrite) {
       "10s stall n0 <-> n2,n1 1s\n"
       "1s client 2 broadcast");
   EXPECT_EQ(to_text(scenario, names_),
-            "scenario 1\n"
+            "scenario 10\n"
             "0s              partition majority n0,n1 drop n2,n3,n4; n2,n3,n4 drop n0,n1\n"
             "8.25s           heal\n"
             "9s              cut n3 <-> n4\n"
@@ -215,9 +244,9 @@ TEST_F(ScenarioText, IsWhatPeopleWouldWrite) {
 }
 
 TEST_F(ScenarioText, ErrorsNameTheLine) {
-  EXPECT_EQ(error_of(""), "the file is empty; expected \"scenario 1\"");
+  EXPECT_EQ(error_of(""), "the file is empty; expected \"scenario 10\"");
   EXPECT_THAT(error_of("# nothing\n\n"), HasSubstr("empty"));
-  EXPECT_THAT(error_of("\nscenario 99\n"), StartsWith("line 2: expected \"scenario 1\""));
+  EXPECT_THAT(error_of("\nscenario 99\n"), StartsWith("line 2: expected \"scenario 10\""));
   EXPECT_THAT(error_of("scenario 1\n\n1s heal\n2s hael\n"),
               StartsWith("line 4: \"hael\" is not a valid fault; expected partition, heal, cut"));
 }

@@ -131,6 +131,8 @@ void ServiceReader::read_field(const toml::key& key, const toml::node& node,
     }
   } else if (key == "restart") {
     host.restarts = host.may_fail = truth_of(key, node);
+  } else if (key == "volatile") {
+    host.is_volatile = truth_of(key, node);
   } else if (is_key_of_start(key)) {
     read_start(key, node, host);
   } else if (key == "environment") {
@@ -150,7 +152,7 @@ void ServiceReader::read_field(const toml::key& key, const toml::node& node,
     refuse_key(key,
                {"command", "prepare", "replicas", "restart", "environment", "ports", "aliases",
                 "once", "depends-on", "healthcheck", "volumes", "image", "entrypoint", "user",
-                "directory", "init", "stop-signal"},
+                "directory", "init", "stop-signal", "volatile"},
                "a service");
   }
 }

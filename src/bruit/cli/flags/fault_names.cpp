@@ -303,7 +303,7 @@ std::string hunted_faults_help() {
       "Inject these faults, separated by commas: {}, clock (the three clock faults), disk "
       "(the five disk faults), chaos, all (without disk faults) or none. Default: {}, and "
       "with --server also {}. With --app: its key `kinds`, or else kill, stop, pause, cut, "
-      "late, fragment, race, idle, refuse and quiet-power-cut, or "
+      "late, fragment, race, idle, refuse, quiet-power-cut and between, or "
       "kill, power-cut and disk if it has no services",
       fmt::join(hunted_names(workbench::hunted_kinds()), ", "), all_of(hunted_names(usual)),
       all_of(hunted_names(of_servers)));

@@ -52,6 +52,7 @@ enum class StrikePlace : std::uint8_t {
   rest,     // between two runs of the load
   quiet,    // some seconds after the load
   series,   // of outages after the load, during each of which it runs again
+  between,  // two requests of the load, or before its first
   setup,
   again,  // in a run that has already had a fault (second_faults.h)
 };

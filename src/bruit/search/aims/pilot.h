@@ -42,6 +42,9 @@ struct StrikeMoment {
   bool is_reversed = false;  // These two are as in OverlapRequests.
   std::optional<OverlapRequests::Hold> hold{};
   std::optional<std::uint32_t> replica{};  // another one, which can get a racing request instead
+  // As in HideOutage.
+  std::uint32_t request = 0;
+  bool expects_errors = false;
   bool is_unlike_others = false;  // Its group has taken the calls that no other had room for.
   std::uint32_t variant = 0;      // as variant_count() in strike.h describes it
 };

@@ -119,6 +119,43 @@ class RequestSurvey {
     }
   }
 
+  // A load mostly reads back what it has created first, and seldom what it has deleted. Nothing
+  // follows its last request.
+  void add_outages(std::uint32_t host) {
+    constexpr unsigned first_client_error = 400;
+    const std::string& service = names_[host];
+    const bool expects_errors = std::ranges::any_of(requests_, &LoadRequest::has_error);
+    pilot_.moments[{StrikePlace::between, service}] = {
+        {.hosts = {host}, .promise = -2, .expects_errors = expects_errors}};
+    LimitedGroups groups(raced_groups_max);
+    Duration busy_until = Duration::min();
+    for (std::size_t i = 0; i < requests_.size(); ++i) {
+      const LoadRequest& request = requests_[i];
+      const bool is_last = i + 1 == requests_.size();
+      const bool is_alone =
+          busy_until <= request.ended && (is_last || request.ended < requests_[i + 1].sent);
+      busy_until = std::max(busy_until, request.ended.value_or(busy_until));
+      const std::span<const NumberedSegment> course = course_of(request);
+      if (!is_alone || request.only_reads || course.empty() || request.status == 0 ||
+          request.status >= first_client_error) {
+        continue;
+      }
+      const std::uint32_t server = course.front().packet->to;
+      const std::string group = link_of(course.front()) + " " + shape_of_request(request.label);
+      const std::optional<std::size_t> earlier = groups.add(group);
+      if (!earlier) continue;
+      const bool is_server = names_[server] == service;
+      pilot_.moments[{StrikePlace::between, service, group, {names_[step_host], names_[server]}}]
+          .push_back({.at = request.ended.value(),
+                      .hosts = {is_server ? server : host},
+                      .promise = (is_server ? 0 : -1) -
+                                 (request.label.starts_with("DELETE ") ? 2 : 0) -
+                                 (earlier > 0 ? 3 : 0) - (is_last ? 6 : 0),
+                      .request = static_cast<std::uint32_t>(i + 1),
+                      .expects_errors = expects_errors});
+    }
+  }
+
  private:
   std::string link_of(const NumberedSegment& segment) const {
     return names_[segment.packet->from] + ">" + names_[segment.packet->to];
@@ -243,6 +280,11 @@ void add_request_moments(Pilot& pilot, const Observations& seen,
   survey.add_copies();
   survey.add_pairs();
   survey.add_refusals();
+}
+
+void add_between_moments(Pilot& pilot, const Observations& seen,
+                         const std::vector<std::string>& names, std::uint32_t host) {
+  RequestSurvey(pilot, seen, names).add_outages(host);
 }
 
 }  // namespace bruit::workbench

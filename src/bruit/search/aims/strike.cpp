@@ -49,6 +49,7 @@ constexpr auto place_rows = std::to_array<PlaceRow>({
     {.name = "rest"},
     {.name = "quiet"},
     {.name = "series"},
+    {.name = "between"},
     {.name = "setup"},
     {.name = "again"},
 });
@@ -141,6 +142,8 @@ class Striker {
         return aim_.site.place == StrikePlace::pair ? overlap() : strike_segment();
       case FaultShape::rest:
         return rest();
+      case FaultShape::hidden_outage:
+        return hide_outage();
     }
   }
 
@@ -298,6 +301,17 @@ class Striker {
     test_.scenario.faults.push_back({{}, fault});
   }
 
+  // A power cut spares a store that syncs once per second, as a quiet one does.
+  void hide_outage() {
+    HideOutage fault{
+        .host = host(), .request = moment_.request, .expects_errors = moment_.expects_errors};
+    if (moment_.variant > 0) {
+      fault.crash = HideOutage::Crash::power_cut;
+      fault.rest = quiet_time;
+    }
+    test_.scenario.faults.push_back({{}, fault});
+  }
+
   int direction() const { return moment_.variant % 2 == 1 ? 1 : -1; }
 
   // A larger step back would precede a certificate that was made just now.
@@ -351,6 +365,7 @@ bool can_crash(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, StrikeP
     case StrikePlace::call:
     case StrikePlace::rest:
     case StrikePlace::quiet:
+    case StrikePlace::between:
       return false;
     default:
       return true;
@@ -405,13 +420,15 @@ bool can_strike(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, Strike
       return place == Place::quiet;
     case FaultShape::rest:
       return place == Place::rest;
+    case FaultShape::hidden_outage:
+      return place == Place::between;
   }
   return false;
 }
 
 std::uint32_t variant_count(FaultKind kind, const StrikeMoment& moment) {
   if (kind == FaultKind::disk_full) return moment.blocks > 1 ? 4 : 2;
-  return is_clock_fault(kind) || moment.replica ? 2 : 1;
+  return is_clock_fault(kind) || moment.replica || moment.request > 0 ? 2 : 1;
 }
 
 HuntCase strike(const SearchSubject& subject, const Pilot& pilot, const Aim& aim,

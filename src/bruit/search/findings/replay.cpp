@@ -149,7 +149,7 @@ std::uint32_t original_seed_count(const SavedFinding& finding) {
     const StrikePlace place = aims.front().site.place;
     const bool follows_load =
         place == StrikePlace::rest || place == StrikePlace::quiet || place == StrikePlace::series;
-    return follows_load ? aimed_after_load : aimed_strikes;
+    return follows_load || place == StrikePlace::between ? aimed_after_load : aimed_strikes;
   }
   const std::uint32_t fails = finding.original_fails;
   return fails == 0 ? other_seed_count : (expected_failures * other_seed_count + fails - 1) / fails;

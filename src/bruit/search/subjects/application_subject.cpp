@@ -59,14 +59,19 @@ void add_setup_moments(Pilot& pilot, const Observations& seen) {
   }
 }
 
-// They strike the same replica as the opening.
-void add_moments_after_load(Pilot& pilot) {
+// They strike the same replica as the opening. A volatile service may lose what it has
+// acknowledged.
+void add_moments_of_services(Pilot& pilot, const Observations& seen,
+                             const std::vector<std::string>& names,
+                             const Application& application) {
   for (const std::string& service : pilot.ranked_services) {
     const std::vector<std::uint32_t> hosts =
         pilot.moments.at({StrikePlace::middle, service}).front().hosts;
-    pilot.moments[{StrikePlace::quiet, service}] = {{pilot.load_length + quiet_time, hosts}};
     pilot.moments[{StrikePlace::series, service}] = {
         {pilot.load_length + std::chrono::seconds(1), hosts}};
+    if (application.hosts[hosts.front()].is_volatile) continue;
+    pilot.moments[{StrikePlace::quiet, service}] = {{pilot.load_length + quiet_time, hosts}};
+    add_between_moments(pilot, seen, names, hosts.front());
   }
 }
 
@@ -147,7 +152,7 @@ class ApplicationSubject final : public SearchSubject {
     add_request_moments(pilot, seen, names);
     add_rest_moments(pilot, seen, names);
     add_opening_moments(pilot, seen.packets);
-    add_moments_after_load(pilot);
+    add_moments_of_services(pilot, seen, names, application());
     pilot.services = with_jobs;
     if (application().has_setup_faults) add_setup_moments(pilot, seen);
     return pilot;

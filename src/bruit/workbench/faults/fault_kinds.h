@@ -56,7 +56,8 @@ enum class FaultShape : std::uint8_t {
   request,
   rest,
   refusal,
-  quiet_cut
+  quiet_cut,
+  hidden_outage
 };
 
 // What a row needs to draw one fault.
@@ -116,7 +117,6 @@ struct FaultRow {
   FaultHosts hosts = FaultHosts::all;
   FaultGroup group = FaultGroup::network;
   bool needs_peers = false;  // it has no effect on a single node
-  int schedule_version = 1;  // the first that has its lines
   RandomFaults random{};
   HuntedFaults hunted{};
   // Null if the generators have a distribution of their own for the kind.

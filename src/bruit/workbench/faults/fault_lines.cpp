@@ -367,8 +367,62 @@ class FaultReader {
     return repeat;
   }
 
+  Fault between(Words words) {
+    using Crash = HideOutage::Crash;
+    constexpr std::string_view form =
+        "between (kill | power-cut | spare) HOST at (reply NUMBER | start) [after DURATION] [wait "
+        "DURATION] [then setup] [expecting errors]";
+    expect(words.size() >= 4 && words[2] == "at", form);
+    expect(words[0] == "kill" || words[0] == "power-cut" || words[0] == "spare", form);
+    HideOutage outage{.crash = words[0] == "kill" ? Crash::kill : Crash::power_cut,
+                      .host = node(words[1])};
+    if (words[0] == "spare") outage.crash = Crash::none;
+    if (outage.host == step_host) {
+      fail(fmt::format("{} runs the load; expected the host of a service", words[1]));
+    }
+    words = words.subspan(3);
+    if (const auto text = take_value(words, "reply")) {
+      outage.request = request_number(*text);
+    } else {
+      expect(words[0] == "start", form);
+      words = words.subspan(1);
+    }
+    if (const auto text = take_value(words, "after")) outage.rest = outage_length(*text);
+    if (const auto text = take_value(words, "wait")) outage.wait = outage_length(*text);
+    outage.repeats_setup = take_phrase(words, "then", "setup");
+    outage.expects_errors = take_phrase(words, "expecting", "errors");
+    expect(words.empty(), form);
+    if (outage.repeats_setup && outage.request > 0) {
+      fail("`setup` cannot run during the load; use `at start`, or remove `then setup`");
+    }
+    return outage;
+  }
+
  private:
   static constexpr std::size_t segment_words = 5;  // HOST -> HOST segment NUMBER
+
+  static std::optional<std::string_view> take_value(Words& words, std::string_view name) {
+    if (words.size() < 2 || words[0] != name) return std::nullopt;
+    return std::exchange(words, words.subspan(2))[1];
+  }
+
+  static bool take_phrase(Words& words, std::string_view first, std::string_view second) {
+    return words.size() >= 2 && words[1] == second && take_value(words, first);
+  }
+
+  static std::uint32_t request_number(std::string_view text) {
+    std::uint32_t position = 0;
+    if (number(text, position) && position > 0) return position;
+    fail(fmt::format(
+        "\"{}\" is not a valid number of a reply; expected a whole number of at least 1", text));
+  }
+
+  static Duration outage_length(std::string_view text) {
+    const Duration length = core::parse_duration(text);
+    if (length <= HideOutage::length_max) return length;
+    fail(fmt::format("{} is too long; expected at most {}", text,
+                     core::format_duration(HideOutage::length_max)));
+  }
 
   std::optional<std::uint32_t> take_replica(Words& words) const {
     if (words.size() < 2 || words[0] != "to") return std::nullopt;
@@ -571,6 +625,7 @@ constexpr auto fault_keywords = std::to_array<FaultKeyword>({
     {"overlap", &FaultReader::overlap},
     {"refuse", &FaultReader::refusal},
     {"load", &FaultReader::without_words<RunLoad>},
+    {"between", &FaultReader::between},
 });
 
 // Also takes the other name that the table of faults has for a keyword.

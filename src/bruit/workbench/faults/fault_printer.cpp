@@ -1,6 +1,7 @@
 // Writes the line of a fault, which fault_lines.cpp reads.
 #include <fmt/format.h>
 
+#include <array>
 #include <map>
 #include <utility>
 
@@ -151,6 +152,17 @@ class Printer {
     if (!overlap.hold) return line;
     return fmt::format("{} holding {} segment {} by {}", line, text(overlap.hold->link),
                        overlap.hold->number, core::format_duration(overlap.hold->delay));
+  }
+  std::string operator()(const HideOutage& outage) const {
+    constexpr std::array crashes{"spare", "kill", "power-cut"};
+    std::string line = fmt::format(
+        "between {} {} at {}", crashes.at(std::to_underlying(outage.crash)), names_[outage.host],
+        outage.request == 0 ? "start" : fmt::format("reply {}", outage.request));
+    if (outage.rest > Duration::zero()) line += " after " + core::format_duration(outage.rest);
+    if (outage.wait != HideOutage::usual_wait)
+      line += " wait " + core::format_duration(outage.wait);
+    if (outage.repeats_setup) line += " then setup";
+    return outage.expects_errors ? line + " expecting errors" : line;
   }
   std::string operator()(const RunLoad&) const { return "load"; }
   std::string operator()(const FragmentSegments& fault) const {

@@ -103,6 +103,11 @@ void Nemesis::on_halt(std::uint32_t node, Time now) {
   queue_.push(now, EventKind::nemesis);
 }
 
+void Nemesis::request(const Fault& fault, Time now) {
+  requested_.push_back(fault);
+  queue_.push(now, EventKind::nemesis);
+}
+
 void Nemesis::apply_waiting_crash(std::uint32_t node, Time now) {
   if (auto crash = waiting_crashes_.extract(node)) apply(crash.mapped(), now);
 }
@@ -112,6 +117,7 @@ void Nemesis::on_due(Time now) {
   stop_departed(now);
   cut_power_of_exited(now);
   if (!running_) return;
+  for (const Fault& fault : std::exchange(requested_, {})) apply(fault, now);
   end_stalls(now);
   if (is_next_due(now)) apply_due(now);
 }

@@ -61,6 +61,9 @@ class Nemesis {
   // A program has come to the call for which its crash was waiting. That crash happens in an event
   // of its own, at the same time.
   void on_halt(std::uint32_t node, Time now);
+  // The host of the programs has come to the moment of this fault, which is not in the scenario. It
+  // happens in an event of its own, at the same time, unless the faults have ended by then.
+  void request(const Fault& fault, Time now);
   // If the next faults of the scenario only end others, they happen in an event of their own, at
   // the same time. Returns whether there are such faults.
   bool end_outage(Time now);
@@ -99,6 +102,7 @@ class Nemesis {
   std::size_t next_ = 0;  // of the scenario's faults
   std::size_t early_ = 0;  // The faults before this one are due, whatever their times.
   std::vector<Left> departed_;
+  std::vector<Fault> requested_;
   std::map<std::uint32_t, Kill> waiting_crashes_;  // by node; each has Kill::before_change
   std::vector<std::uint32_t> halted_;              // nodes whose waiting crash is due
   std::vector<std::uint32_t> exited_;         // nodes that have yet to get their power cut

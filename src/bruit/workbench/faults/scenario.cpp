@@ -40,6 +40,7 @@ struct Fits {
     const HostLink held = overlap.hold ? overlap.hold->link : overlap.link;
     return all({overlap.link.from, overlap.link.to, held.from, held.to, overlap.replica.value_or(0)});
   }
+  bool operator()(const HideOutage& outage) const { return outage.host < count; }
   template <typename OfLink>
     requires requires(const OfLink& fault) { fault.link; }
   bool operator()(const OfLink& fault) const {

@@ -26,7 +26,7 @@
 namespace bruit::workbench {
 
 // A kind of fault, as flags and schedules name it. Each has a row in fault_kinds.cpp. A search
-// draws its kinds in this order, so a new one goes before `one_way`.
+// draws its kinds in this order, so a new one goes last.
 enum class FaultKind : std::uint8_t {
   loss,
   duplicate,
@@ -75,9 +75,10 @@ enum class FaultKind : std::uint8_t {
   wipe,
   snapshot,
   load,
-  sync
+  sync,
+  between
 };
-inline constexpr std::size_t fault_kind_count = static_cast<std::size_t>(FaultKind::sync) + 1;
+inline constexpr std::size_t fault_kind_count = static_cast<std::size_t>(FaultKind::between) + 1;
 
 // Nodes drop messages by a grudge, until the partition is healed or replaced.
 struct StartPartition {
@@ -260,7 +261,7 @@ using Fault = std::variant<StartPartition, StopPartition, CutLinks, MendLinks, S
                            HoldMessage, ReleaseMessage, Join, Leave, Left, RemoveMember, MoveNode,
                            SetLinkRate, StepClock, Suspend, TakeSnapshot, RestoreBackup,
                            RevertMemory, CloneDisk, SetPreemption, SyncDisks, SetCapacity,
-                           StrikeSegment, FragmentSegments, RepeatLoad, OverlapRequests, RunLoad>;
+                           StrikeSegment, FragmentSegments, RepeatLoad, OverlapRequests, RunLoad, HideOutage>;
 
 // When `setup` passes depends on the faults that strike it. So a fault before the load of an
 // application has the time `setup_origin` plus its time since the start of the run. Such faults

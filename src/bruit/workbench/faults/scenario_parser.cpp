@@ -51,7 +51,7 @@ class ScenarioParser {
       }
       parse_line(words);
     }
-    if (!begun) fail(fmt::format("the file is empty; expected \"{}\"", scenario_header));
+    if (!begun) fail(fmt::format("the file is empty; expected \"{}\"", scenario_headers().back()));
     return std::move(scenario_);
   }
 
@@ -79,7 +79,7 @@ class ScenarioParser {
     const std::string versions =
         words[0] == "scenario" ? fmt::format(". The versions are 1 to {}", known.size()) : "";
     fail(fmt::format("expected \"{}\" as the first line of a schedule, found \"{}\"{}",
-                     scenario_header, excerpt(line),
+                     known.back(), excerpt(line),
                      is_csv ? ". The file looks like CSV; save it as plain text" : versions));
   }
 
@@ -136,6 +136,13 @@ class ScenarioParser {
     expect_application(words[0]);
     if (at < Duration::zero()) fail(fmt::format("`{}` concerns the load. Remove `setup`", words[0]));
     const FaultKind kind = row_of(fault).kind;
+    const FaultKind rival = kind == FaultKind::race ? FaultKind::between : FaultKind::race;
+    if ((kind == FaultKind::race || kind == FaultKind::between) && single_kinds_.contains(rival)) {
+      fail("`between` holds a reply, and so do `race` and `overlap`; a test can have only one");
+    }
+    if (std::holds_alternative<HideOutage>(fault) && at > Duration::zero()) {
+      fail("`between` counts the requests from the start of the load; give it the time 0s");
+    }
     if (kind == FaultKind::load || single_kinds_.insert(kind).second) return;
     fail(fmt::format("{} is given twice; a test can have only one",
                      kind == FaultKind::race ? "`race` or `overlap`" : fmt::format("`{}`", words[0])));

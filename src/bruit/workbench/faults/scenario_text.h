@@ -1,6 +1,6 @@
 // Scenarios as files: one line a fault or operation, to be read and edited by people.
 //
-//     scenario 1
+//     scenario 10
 //     # Comments and empty lines are passed over.
 //     0s      partition majority n0,n1 drop n2,n3,n4; n2,n3,n4 drop n0,n1
 //     8.25s   heal
@@ -59,6 +59,8 @@
 //     0s      refuse api -> db segment 3
 //     0s      idle 400s drop
 //     5s      load
+//     0s      between power-cut db at reply 3 after 5s wait 1min  # version 10 adds these
+//     0s      between kill db at start then setup expecting errors
 //     setup 2s kill db                 # before the load of an application; such lines come first
 //     0s      client 3 broadcast       # if there is any operation, there is no random load
 //     1.5s    client 0 read            # those of other workloads: invocation.h
@@ -82,10 +84,9 @@
 
 namespace bruit::workbench {
 
-inline constexpr std::string_view scenario_header = "scenario 1";
-// A schedule is written with the oldest version that has all its lines (fault_kinds.h).
-std::string scenario_header_of(int version);
-// Those of all versions, from the first.
+// Every schedule is written with this version, and all earlier ones are read.
+inline constexpr int scenario_version = 10;
+// The first lines of all versions, from the oldest.
 std::vector<std::string> scenario_headers();
 
 inline constexpr std::size_t schedule_entries_max = 2'000'000;
@@ -109,7 +110,7 @@ struct ScenarioBounds {
 
 // Throws ScenarioError. Takes time linear in the text and in the links that it names.
 Scenario parse_scenario(std::string_view text, const ScenarioBounds& bounds);
-// The same for a text without the line `scenario 1`.
+// The same for a text without its first line.
 Scenario parse_scenario_body(std::string_view text, const ScenarioBounds& bounds);
 
 // Single faults, without their times. Nothing for a line that is none.

@@ -15,6 +15,7 @@
 #include "bruit/core/duration.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/judge/application_findings.h"
+#include "bruit/workbench/judge/outage_rules.h"
 #include "bruit/workbench/judge/segment_rules.h"
 #include "bruit/workbench/judge/service_rules.h"
 #include "bruit/workbench/options/application.h"
@@ -55,6 +56,7 @@ class ApplicationJudge : ApplicationFindings {
     // A wait for a late pass can end early, when the usual attempts have already failed.
     if (!early_end || record.checks.size() == application.check_attempts) judge_check();
     judge_segments(*this);
+    judge_hidden_outage(*this);
     judge_storms();
     note_missed_changes();
     if (early_end) add_early_end(*std::move(early_end));
@@ -190,7 +192,9 @@ class ApplicationJudge : ApplicationFindings {
     const auto excuses = [&](const auto& fault) {
       return fault.may_fail_load && fault.at <= load.ended;
     };
-    if (std::ranges::any_of(faults, excuses) && severity_of(kind) == Severity::warning) {
+    const std::string controls = evidence_of_outage(*this);
+    if (std::ranges::any_of(faults, excuses) && severity_of(kind) == Severity::warning &&
+        controls.empty()) {
       add(kind, Severity::warning, {"The load failed, as it may under faults: " + gist_of(load)})
           .message = gist_of(load);
       return;
@@ -198,6 +202,7 @@ class ApplicationJudge : ApplicationFindings {
     Verdict::Finding& finding = add(kind, Severity::violation,
                                     {fmt::format("The load failed {}.", cause_at(load.ended)),
                                      "The load " + describe_end_of(Step::load, load)});
+    if (!controls.empty()) finding.text.insert(finding.text.begin() + 1, controls);
     finding.operations = last_operation(Step::load);
     identify(finding, load);
     has_quoted_load_ = true;

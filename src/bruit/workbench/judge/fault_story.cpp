@@ -139,7 +139,7 @@ void FaultStory::on_fault(const Fault& fault, Time now) {
   if (is_one_of<SyncDisks, RunLoad>(fault)) return;
   if (const auto* const restart = std::get_if<Restart>(&fault)) begin_run_of(restart->node);
   if (!note_undone_step(fault, now)) stretches_.on_fault(fault, now);
-  if (kept_lines_.size() >= story_lines_max) return;
+  if (kept_lines_.size() >= story_lines_max || is_one_of<HideOutage>(fault)) return;
   if (std::exchange(has_gap_, false) && !kept_lines_.empty()) kept_lines_.emplace_back();
   std::ranges::move(recent_lines_, std::back_inserter(kept_lines_));
   recent_lines_.clear();
@@ -400,6 +400,9 @@ std::vector<FaultStory::Entry> FaultStory::entries(const ApplicationRecord& reco
   SegmentStory segments(options_, record, seen, load_began_.value_or(Time()));
   for (std::size_t i = 0; i < std::min(entries_max, stretches_.so_far().size()); ++i) {
     const FaultStretch& stretch = stretches_.so_far()[i];
+    const std::optional<HiddenOutageRecord>& outage = record.hidden_outage;
+    // The entry of a hidden outage tells of its crash.
+    if (outage && outage->crashed == stretch.from && is_one_of<Kill>(stretch.fault)) continue;
     if (!needs_sockets(step_of(stretch.fault).kind)) {
       all.push_back(describe(i, record, of_load, seen));
     } else if (std::optional<Entry> entry = segments.describe(stretch.fault, stretch.from)) {

@@ -610,7 +610,8 @@ std::vector<std::string> violation_kind_names() {
                                       kinds::assertion,        kinds::service_exit,
                                       kinds::clean_exit,       kinds::dead_service,
                                       kinds::idle_connection,  kinds::storm,
-                                      kinds::check_repeated,   kinds::unanswered_request}) {
+                                      kinds::check_repeated,   kinds::unanswered_request,
+                                      kinds::volatile_state}) {
     names.emplace_back(kind);
   }
   for (std::size_t i = 0; i < txn::anomaly_count; ++i) {
@@ -626,7 +627,8 @@ std::vector<std::string> warning_kind_names() {
   names.emplace_back(kinds::sanitizer_report);
   for (const std::string_view kind :
        {kinds::load_failed, kinds::service_exit, kinds::clean_exit, kinds::dead_service,
-        kinds::idle_connection, kinds::storm, kinds::check_repeated, kinds::unanswered_request}) {
+        kinds::idle_connection, kinds::storm, kinds::check_repeated, kinds::unanswered_request,
+        kinds::volatile_state}) {
     names.emplace_back(kind);
   }
   return names;

@@ -171,8 +171,9 @@ void judge_unanswered(ApplicationFindings& verdict, const UnansweredRequest& una
   const auto& [request, waited, end] = unanswered;
   const std::string_view kind = finding_kinds::unanswered_request;
   const std::string& server = verdict.hosts[request.server];
-  const std::string length =
-      core::format_duration(std::chrono::floor<std::chrono::seconds>(waited));
+  const std::string length = core::format_duration(
+      waited > std::chrono::minutes(3) ? std::chrono::floor<std::chrono::minutes>(waited)
+                                       : std::chrono::floor<std::chrono::seconds>(waited));
   const std::string cause = verdict.cause_at(request.abandoned);
   const bool is_sure = end == End::never_answered && !follows_failed_write(verdict, request);
   const Severity severity = is_sure ? Severity::violation : verdict.severity_of(kind);

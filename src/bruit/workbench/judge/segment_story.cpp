@@ -324,7 +324,38 @@ std::optional<FaultStory::Entry> SegmentStory::describe_rest(const RepeatLoad& r
   return entry;
 }
 
+std::optional<FaultStory::Entry> SegmentStory::describe_outage(const HideOutage& fault) const {
+  using Crash = HideOutage::Crash;
+  if (!record_.hidden_outage || !record_.hidden_outage->crashed) return std::nullopt;
+  const HiddenOutageRecord& outage = *record_.hidden_outage;
+  const std::string& host = options_.load.nodes[fault.host];
+  std::string effect = host + (fault.crash == Crash::kill ? " was killed" : " lost power");
+  if (fault.crash == Crash::none) effect = "the load was held";
+  std::string moment = "before the load's first request";
+  std::string hiding = "bruit delayed the load until it had restarted";
+  if (fault.request > 0) {
+    const LoadRequest& request = seen_.segments.requests.at(fault.request - 1);
+    moment = fmt::format(
+        "{} after the reply to \"{}\"",
+        fault.rest == Duration::zero() ? "just" : core::format_duration(fault.rest), request.label);
+    hiding = fmt::format(
+        "That reply had {}. bruit held it, and stopped the load's clock, until {} had restarted",
+        reply_in_words(request), host);
+  }
+  return FaultStory::Entry{
+      .moment = fmt::format("{} {}", effect, moment),
+      .detail = fmt::format(
+          "{} {}. {}.{}", effect, at_time(*outage.crashed - load_began_), hiding,
+          outage.ended ? fmt::format(" The load went on {}.", at_time(*outage.ended - load_began_))
+                       : ""),
+      .at = outage.began,
+      .host = fault.host,
+      .service = options_.environment.application->hosts[fault.host].service,
+      .conjunction = "when"};
+}
+
 std::optional<FaultStory::Entry> SegmentStory::describe(const Fault& fault, Time at) {
+  if (const auto* const outage = std::get_if<HideOutage>(&fault)) return describe_outage(*outage);
   if (const auto* const repeat = std::get_if<RepeatLoad>(&fault)) return describe_rest(*repeat);
   if (const auto* const parts = std::get_if<FragmentSegments>(&fault)) {
     return FaultStory::Entry{

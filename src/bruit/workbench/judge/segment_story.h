@@ -1,5 +1,5 @@
-// SegmentStory: tells a late or a fragmented segment, a race, a refusal and a rest by what they
-// have met.
+// SegmentStory: tells a late or a fragmented segment, a race, a refusal, a rest and a hidden outage
+// by what they have met.
 #pragma once
 
 #include <cstddef>
@@ -42,6 +42,7 @@ class SegmentStory {
   FaultStory::Entry describe_overlap(const OverlapRequests& overlap,
                                      const PacketRecord& packet) const;
   FaultStory::Entry describe_refusal(const PacketRecord& packet) const;
+  std::optional<FaultStory::Entry> describe_outage(const HideOutage& fault) const;
   std::optional<FaultStory::Entry> describe_rest(const RepeatLoad& repeat) const;
 
   const TestOptions& options_;

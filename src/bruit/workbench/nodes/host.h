@@ -78,6 +78,9 @@ class HostContext {
   virtual void on_halt(std::uint32_t /*node*/, Time /*now*/) {}
   // The node has ended after Host::terminate(), and Host::defers_restart() was true for it.
   virtual void restart_stopped(std::uint32_t /*node*/, Time /*now*/) {}
+  // The crash and the restart of a HideOutage are due. Each happens in an event of its own.
+  virtual void request_crash(std::uint32_t /*node*/, bool /*cuts_power*/, Time /*now*/) {}
+  virtual void request_restart(std::uint32_t /*node*/, Time /*now*/) {}
   // When the first fault of the test strikes, since the start of the load.
   virtual std::optional<Duration> first_fault() const { return std::nullopt; }
   virtual bool has_active_fault() const { return false; }

@@ -144,6 +144,43 @@ struct UnansweredRequest {
   End end = End::never_answered;  // after that time
 };
 
+// The course of a HideOutage that has begun.
+struct HiddenOutageRecord {
+  // Why the load has failed, in the order of the rules in runs/outage_controls.h.
+  enum class Cause : std::uint8_t {
+    unknown,  // It has passed, or no control has run.
+    noticed,
+    waiting,
+    lost_session,
+    resent_write,
+    any_crash,
+    slow_recovery,
+    long_waiting,
+    no_storage,
+    power_cut,
+    early_reply,
+    no_recovery,
+    memory
+  };
+
+  core::Time began{};  // when the reply was whole
+  // Without a crash, these two are when it and the restart would have come.
+  std::optional<core::Time> crashed{};
+  std::optional<core::Time> restarted{};
+  std::optional<core::Time> ended{};  // when the load went on
+  // Another request was open, or the outage has hit a connection that bruit could not detach.
+  bool was_noticed = false;
+  std::string resent_write{};  // the label of the first that was resent after it had arrived
+  // The servers of the connections that the relay could not follow, such as those under TLS.
+  std::set<std::uint32_t> unshielded_hosts{};
+  Cause cause = Cause::unknown;
+  core::Duration long_wait{};  // of the controls
+
+  bool is_finding() const {
+    return cause == Cause::power_cut || cause == Cause::early_reply || cause == Cause::no_recovery;
+  }
+};
+
 struct ApplicationRecord {
   core::Time ended{};
   std::optional<FatalRun> fatal{};
@@ -157,8 +194,9 @@ struct ApplicationRecord {
   std::set<std::pair<std::string, unsigned>> check_errors{};  // the ServerErrors of the last check
   AbandonedRequests abandoned{};
   std::vector<UnansweredRequest> unanswered{};  // as run_request_controls() returns them
-  bool has_interrupted_control = false;         // of those requests
-  std::vector<ServiceExits> exits{};            // of the hosts that had any
+  std::optional<HiddenOutageRecord> hidden_outage{};
+  bool has_interrupted_control = false;  // of the previous two fields
+  std::vector<ServiceExits> exits{};     // of the hosts that had any
   std::vector<AssertionRecord> assertions{};
   std::uint64_t uncounted_assertions = 0;   // beyond the limit; none of them was violated
   std::uint64_t unreadable_assertions = 0;  // lines that were damaged or too long

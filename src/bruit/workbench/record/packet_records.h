@@ -95,6 +95,8 @@ struct LoadRequest {
   bool needs_previous_reply = false;
   unsigned first_status = 0;  // if it was refused with that status, and bruit has sent it again
 
+  // Whether its server has closed the connection instead of replying, or has reported an error.
+  bool has_error() const { return ended && (status == 0 || status >= first_server_error); }
   // Whether its status is the one with which servers report that a call has missed its deadline.
   bool has_given_up() const { return status == 503 || status == 504; }
 };

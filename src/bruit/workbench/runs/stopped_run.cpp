@@ -52,7 +52,7 @@ class Surveyor final : public CourseWatcher {
   // The line of a schedule only arms a fault of a segment, which strikes later.
   void on_fault(const Fault& fault, Time now) override {
     if (survey_.steps_before_fault ||
-        is_one_of<SyncDisks, StrikeSegment, OverlapRequests, RunLoad>(fault))
+        is_one_of<SyncDisks, StrikeSegment, OverlapRequests, RunLoad, HideOutage>(fault))
       return;
     survey_.steps_before_fault = steps_before_this();
     survey_.time_of_fault = now;

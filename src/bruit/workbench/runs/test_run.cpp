@@ -11,6 +11,7 @@
 #include "bruit/workbench/runs/check_control.h"
 #include "bruit/workbench/runs/conclusion.h"
 #include "bruit/workbench/runs/endless_retries.h"
+#include "bruit/workbench/runs/outage_controls.h"
 #include "bruit/workbench/runs/repeat_check.h"
 #include "bruit/workbench/runs/request_controls.h"
 #include "bruit/workbench/runs/sandboxed_run.h"
@@ -49,6 +50,7 @@ void run_load_controls(const Engine& engine, VirtualTimeReport& report, const Co
   record.unanswered =
       run_request_controls(engine.options(), record, report.seen, engine.started_at(), runs);
   record.has_interrupted_control = runs.is_interrupted() && !record.abandoned.all.empty();
+  run_outage_controls(engine.options(), record, report.seen, runs);
 }
 
 }  // namespace

@@ -102,7 +102,12 @@ Duration longest_step_of(const TestOptions& options) {
   const Application& application = *options.environment.application;
   const RepeatLoad* const repeat =
       options.faults.scenario ? find_fault<RepeatLoad>(*options.faults.scenario) : nullptr;
-  const Duration load = application.load.timeout + race_length_max;
+  Duration load = application.load.timeout + race_length_max;
+  if (const HideOutage* const outage =
+          options.faults.scenario ? find_fault<HideOutage>(*options.faults.scenario) : nullptr) {
+    load += outage->rest + outage->wait + application.time_to_recover() +
+            application.setup.timeout + last_starts;
+  }
   return load +
          std::max(load + (repeat != nullptr ? repeat->rest : Duration()),
                   application.flags.check_at.value_or(Duration()) + application.check.timeout +

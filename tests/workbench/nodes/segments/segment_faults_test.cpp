@@ -40,6 +40,7 @@ class SegmentFaultsTest : public testing::Test, public sandbox::Segments {
   void close_client(std::uint64_t /*connection*/) override {}
   void detach(std::uint64_t /*connection*/) override { ADD_FAILURE() << "only the relay detaches"; }
   void adopt(std::uint64_t /*connection*/) override { calls.emplace_back("adopt"); }
+  std::vector<std::size_t> listening_ports() const override { return {0, 1}; }
   void answer(std::uint64_t /*connection*/, std::string_view bytes, bool closes) override {
     calls.push_back("answer " + std::string(bytes) + (closes ? " and close" : ""));
   }
@@ -146,7 +147,7 @@ TEST_F(SegmentFaultsTest, BothRequestsLeaveTogetherAndTheLoadWaitsForBothReplies
   answer_copy("", Kind::accept);
   EXPECT_THAT(calls, ElementsAre("open", "release", post));
   EXPECT_TRUE(answer(created).is_held);
-  EXPECT_TRUE(faults.holds_load());
+  EXPECT_TRUE(faults.holds_load(now));
   answer_copy("HTTP/1.1 503 Busy\r\nRetry-After: 1\r\nContent-Length: 0\r\n\r\n");
   EXPECT_THAT(calls, ElementsAre("open", "release", post, "release"));
   EXPECT_EQ(std::tuple(race().original.status, race().other.status, race().other.has_retry_after),
@@ -174,7 +175,7 @@ TEST_F(SegmentFaultsTest, ARehearsalFindsTheNextRequestAndChangesNothing) {
 
 TEST_F(SegmentFaultsTest, TheLoadGetsTheKeptReplyWhenItSendsItsNextRequest) {
   overlap(created, created);
-  EXPECT_FALSE(faults.holds_load());
+  EXPECT_FALSE(faults.holds_load(now));
   EXPECT_TRUE(ask(next.substr(0, 9)).is_swallowed);
   EXPECT_TRUE(ask(next.substr(9)).is_swallowed);
   faults.act(*this, now);
@@ -193,7 +194,7 @@ TEST_F(SegmentFaultsTest, ARequestThatTheOverlapHasRefusedIsSentAgain) {
   overlap(conflict, created);
   faults.act(*this, now += request_gap);
   answer_copy("", Kind::accept);
-  EXPECT_TRUE(faults.holds_load());
+  EXPECT_TRUE(faults.holds_load(now));
   answer_copy(created);
   EXPECT_THAT(calls, ElementsAre("open", post, "answer " + std::string(created), "release"));
   EXPECT_EQ(std::pair(race().original.first_status, race().original.status), std::pair(409U, 201U));

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cmath>
 #include <numeric>
+#include <ranges>
 #include <set>
 #include <span>
 #include <utility>
@@ -128,6 +129,17 @@ std::string describe_limits(const RoundProgress& rounds, const workbench::HuntPl
       rounds.call_groups == 0) {
     text += "No request was refused, because no service calls another in plain HTTP/1.\n";
   }
+  const bool has_durable_service = std::ranges::any_of(
+      plan.application->hosts | std::views::drop(1),
+      [](const workbench::ServiceHost& host) { return !host.is_volatile && !host.is_job; });
+  if (plan.allows(workbench::FaultKind::between) && rounds.held_groups == 0 &&
+      has_durable_service) {
+    text +=
+        "No outage came between two requests, because the load has no successful write in plain "
+        "HTTP/1 while no other request is open. TLS, HTTP/2 and calls within the test's own "
+        "process "
+        "offer no such moment, so only the check can find lost data.\n";
+  }
   if (plan.allows(workbench::FaultKind::late) && rounds.has_rival_segments) {
     text +=
         "Packets of several connections compete in this load, and the seed decides their order. "
@@ -146,7 +158,8 @@ std::vector<SearchStage> stages_of(const workbench::HuntPlan& plan) {
       return !plan.allows(FaultKind::late) && !plan.allows(FaultKind::race) &&
              !plan.allows(FaultKind::idle) && !plan.allows(FaultKind::fragment);
     }
-    return !has_outages && !(stage == SearchStage::aimed && plan.allows(FaultKind::refuse)) &&
+    const bool has_targets = plan.allows(FaultKind::refuse) || plan.allows(FaultKind::between);
+    return !has_outages && !(stage == SearchStage::aimed && has_targets) &&
            !(stage == SearchStage::opening && plan.allows(FaultKind::quiet_power_cut));
   });
   return stages;

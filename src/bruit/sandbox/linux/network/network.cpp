@@ -326,7 +326,7 @@ void Network::set_power(std::uint32_t host, bool is_on) {
   hosts_[host].is_on = is_on;
   for (auto next = sockets_.begin(); !is_on && next != sockets_.end();) {
     Socket& socket = (next++)->second;
-    if (socket.host == host) erase(socket);
+    if (socket.host == host && !socket.is_own_client) erase(socket);
   }
 }
 

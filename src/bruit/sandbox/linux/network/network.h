@@ -69,6 +69,7 @@ class Network final : public Segments {
   void answer(std::uint64_t connection, std::string_view bytes, bool closes) override;
   void detach(std::uint64_t connection) override;
   void adopt(std::uint64_t connection) override;
+  std::vector<std::size_t> listening_ports() const override;
 
   // UDP (udp.cpp).
   // The datagram's source is only an address that the program has asked for, or 0.

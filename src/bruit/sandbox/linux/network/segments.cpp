@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include "bruit/core/check.h"
@@ -21,7 +22,10 @@ void Network::follow_plan(Socket& sender, Segment segment) {
   const bool is_planned =
       packet.kind == WirePacket::Kind::data || packet.kind == WirePacket::Kind::close ||
       (packet.kind == WirePacket::Kind::reset && sender.state == Socket::State::open);
-  if (!options_.on_send || !is_planned || packet.from == packet.to) {
+  // After detach(), the client gets nothing from this server, whose data only causes a reset.
+  const bool is_detached = packet.is_from_server && sender.connection.peer == 0;
+  if (is_detached && packet.kind != WirePacket::Kind::data) return;
+  if (!options_.on_send || !is_planned || is_detached || packet.from == packet.to) {
     return outbox.push_back(std::move(segment));
   }
   Socket* const peer = find(sender.connection.peer);
@@ -142,6 +146,16 @@ void Network::adopt(std::uint64_t connection) {
   stand_in.remote = client->remote;
   stand_in.connection.peer = server->id;
   server->connection.peer = stand_in.id;
+}
+
+std::vector<std::size_t> Network::listening_ports() const {
+  std::set<std::pair<std::uint32_t, std::uint16_t>> ports;
+  std::vector<std::size_t> counts(hosts_.size());
+  for (const auto& [id, socket] : sockets_) {
+    const bool listens = socket.state == Socket::State::listening && !socket.is_closed;
+    if (listens && ports.emplace(socket.host, socket.local.port).second) ++counts[socket.host];
+  }
+  return counts;
 }
 
 void Network::close_client(std::uint64_t connection) {

@@ -133,6 +133,10 @@ struct HttpReader::State {
   bool is_broken = false;
 };
 
+bool is_writing_method(std::string_view method) {
+  return method == "POST" || method == "PUT" || method == "PATCH" || method == "DELETE";
+}
+
 bool begins_http_request(std::string_view bytes) {
   const std::string_view line = bytes.substr(0, bytes.find("\r\n"));
   return line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0");

@@ -23,6 +23,8 @@ struct HttpMessage {
   std::vector<std::string> cookies{};  // that a reply sets, as NAME=VALUE
 };
 
+// Whether it is POST, PUT, PATCH or DELETE.
+bool is_writing_method(std::string_view method);
 // Whether the bytes begin with a whole request line.
 bool begins_http_request(std::string_view bytes);
 

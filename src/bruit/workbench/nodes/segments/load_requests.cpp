@@ -1,7 +1,6 @@
 #include "bruit/workbench/nodes/segments/load_requests.h"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <set>
 #include <string_view>
@@ -54,7 +53,6 @@ void end_request(LoadRequest& request, const std::optional<HttpMessage>& reply,
 }
 
 void LoadRequests::take_requests(Connection& connection, const sandbox::WirePacket& packet) {
-  constexpr std::array writing_methods{"POST", "PUT", "PATCH", "DELETE"};
   connection.requests.add(packet.bytes);
   while (std::optional<HttpMessage> request = connection.requests.next()) {
     const bool is_head = request->method == "HEAD";
@@ -67,7 +65,7 @@ void LoadRequests::take_requests(Connection& connection, const sandbox::WirePack
         .connection = packet.connection,
         .order = packet.order,
         .sent = packet.sent,
-        .only_reads = !std::ranges::contains(writing_methods, request->method),
+        .only_reads = !is_writing_method(request->method),
         .is_too_large = request->bytes.empty(),
         .needs_previous_reply =
             reply && needs_reply(*request, *reply, latest_values_, !requests_.back().only_reads)};

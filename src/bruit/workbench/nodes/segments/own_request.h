@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 
 #include "bruit/sandbox/virtual_network.h"
 #include "bruit/workbench/nodes/segments/interception.h"
@@ -31,6 +32,13 @@ class OwnRequest {
   // What has arrived. It is cut short just beyond `raced_bytes_max`. It lacks "100 Continue",
   // because a client gets the reply only after it has sent its body.
   const KeptReply& reply() const { return reply_; }
+  // Removes the bytes from reply(), for a caller that passes them on as they arrive.
+  std::string take_reply() { return std::exchange(reply_.bytes, {}); }
+  // That of the reply once its header is whole, and otherwise 0.
+  unsigned status() const {
+    return record_.ended || reader_.unfinished() == nullptr ? record_.status
+                                                            : reader_.unfinished()->status;
+  }
 
  private:
   enum class Stage : std::uint8_t { waiting, connecting, connected, sent, ended };

@@ -63,6 +63,21 @@ void SegmentFaults::set_phase(Phase phase) {
   has_rested_ = has_rested_ || phase == Phase::rest;
 }
 
+bool SegmentFaults::holds_load(Time now) const {
+  if (relay_) return relay_->holds_client(now);
+  return outage_ ? outage_->holds_load() : race_ && !race_->is_over();
+}
+
+void SegmentFaults::begin_check(const std::optional<ServerErrors>& usual) {
+  relay_.emplace(secrets_);
+  if (usual) relay_->hide(RequestRelay::Errors::of_check, *usual);
+}
+
+RequestRelay* SegmentFaults::active_relay() {
+  if (relay_) return &*relay_;
+  return outage_ ? &outage_->relay() : nullptr;
+}
+
 bool SegmentFaults::refuse(const sandbox::WirePacket& packet, sandbox::SendPlan& plan) {
   if (packet.is_from_server || !begins_http_request(packet.bytes)) return false;
   KeptReply reply{std::string(refusal_header), /*closes=*/true};
@@ -148,7 +163,10 @@ void SegmentFaults::follow_load(const sandbox::WirePacket& packet) {
   const std::vector<LoadRequest>& all = requests_.requests();
   const std::size_t known = all.size();
   requests_.on_send(packet);
-  if (all.size() > known && !all.back().ended) watch_.on_request(all.back(), packet);
+  if (all.size() > known && !all.back().ended) {
+    outage_ ? outage_->on_request(all.size(), packet.connection)
+            : watch_.on_request(all.back(), packet);
+  }
   if (awaited_request_ && !next_request_ && requests_.open().contains(*awaited_request_)) {
     next_request_ = requests_.open().at(*awaited_request_);
   }
@@ -176,13 +194,14 @@ void SegmentFaults::follow_rest(const sandbox::WirePacket& packet, Duration idle
 
 sandbox::SendPlan SegmentFaults::on_send(const sandbox::WirePacket& packet, Duration idle) {
   sandbox::SendPlan plan;
-  if (relay_ && is_of_step_connection(packet)) relay_->on_send(packet, plan);
+  RequestRelay* const relay = is_of_step_connection(packet) ? active_relay() : nullptr;
+  const bool is_hidden = relay != nullptr && relay->on_send(packet, plan);
   if (is_of_step_connection(packet)) watch_.on_send(packet, plan);
   if (packet.kind == sandbox::WirePacket::Kind::reset) return plan;
   if (race_) race_->on_send(packet, plan);
   if (refusal_ && refusal_->takes(packet)) plan.is_swallowed = true;
   if (plan.is_swallowed) return plan;
-  follow_load(packet);
+  if (!is_hidden) follow_load(packet);
   if (has_rested_ && repeat_) follow_rest(packet, idle, plan);
   if (packet.kind == sandbox::WirePacket::Kind::data) strike(packet, plan);
   const auto covers = [&](const FragmentSegments& fault) {
@@ -195,7 +214,7 @@ sandbox::SendPlan SegmentFaults::on_send(const sandbox::WirePacket& packet, Dura
 
 void SegmentFaults::on_arrival(const sandbox::WirePacket& packet, Time now) {
   if (race_) race_->on_arrival(packet, now);
-  if (relay_) relay_->on_arrival(packet, now);
+  if (RequestRelay* const relay = active_relay()) relay->on_arrival(packet, now);
   watch_.on_arrival(packet, now);
 }
 
@@ -203,6 +222,7 @@ Time SegmentFaults::act(sandbox::Segments& network, Time now) {
   if (std::exchange(must_release_, false)) network.release();
   if (refusal_) refusal_->act(network);
   Time due = relay_ ? relay_->act(network, now) : Time::max();
+  if (outage_ && !relay_) due = outage_->act(network, now);
   is_race_acting_ = true;
   if (race_) due = std::min(due, race_->act(network, now));
   is_race_acting_ = false;

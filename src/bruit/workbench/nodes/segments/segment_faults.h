@@ -9,6 +9,7 @@
 
 #include "bruit/sandbox/virtual_network.h"
 #include "bruit/workbench/network/link_effects.h"
+#include "bruit/workbench/nodes/segments/hidden_outage.h"
 #include "bruit/workbench/nodes/segments/request_race.h"
 #include "bruit/workbench/nodes/segments/request_relay.h"
 #include "bruit/workbench/nodes/segments/request_watch.h"
@@ -24,7 +25,7 @@ class SegmentFaults {
   // `effects` outlives the object.
   explicit SegmentFaults(LinkEffects& effects, const sandbox::Subnet& subnet = {},
                          Secrets secrets = {})
-      : effects_(effects), subnet_(subnet), requests_(std::move(secrets)) {}
+      : effects_(effects), subnet_(subnet), secrets_(std::move(secrets)), requests_(secrets_) {}
   SegmentFaults(const SegmentFaults&) = delete;
   SegmentFaults& operator=(const SegmentFaults&) = delete;
 
@@ -32,6 +33,10 @@ class SegmentFaults {
   void add(const OverlapRequests& overlap, core::Time now);
   void add(const FragmentSegments& fault) { fragmented_.push_back(fault); }
   void add(const RepeatLoad& repeat) { repeat_ = repeat; }
+  // The services get at most `recovery_time` to listen again.
+  void add(const HideOutage& outage, core::Duration recovery_time, core::Time now) {
+    outage_.emplace(outage, usual_load_errors_, recovery_time, secrets_, now);
+  }
   // A race that has begun goes on to its end.
   void end_faults();
 
@@ -39,12 +44,17 @@ class SegmentFaults {
   // leaves the run as it is, and only waits for it. So a rehearsal of the test can find it.
   const std::optional<WholeRequest>& next_request() const { return next_request_; }
   void set_next_request(std::optional<WholeRequest> request) { next_request_ = std::move(request); }
-  // Whether a step waits for a race or for the relay. That time is bruit's own, and must not make
-  // the step time out.
-  bool holds_load() const { return relay_ ? relay_->holds_client() : race_ && !race_->is_over(); }
+  // What a rehearsal has found for HideOutage::expects_errors. Call it before add().
+  void set_usual_load_errors(ServerErrors errors) { usual_load_errors_ = std::move(errors); }
+  // Null without a HideOutage.
+  HiddenOutage* outage() { return outage_ ? &*outage_ : nullptr; }
+  const HiddenOutage* outage() const { return outage_ ? &*outage_ : nullptr; }
+  // Whether a step waits for a race, for an outage or for the relay. That time is bruit's own, and
+  // must not make the step time out.
+  bool holds_load(core::Time now) const;
 
-  // An attempt of the check begins. The argument is that of RequestRelay.
-  void begin_check(const std::optional<ServerErrors>& usual) { relay_.emplace(usual); }
+  // An attempt of the check begins. With `usual`, the relay hides all other errors from it.
+  void begin_check(const std::optional<ServerErrors>& usual);
   // Those of its latest attempt.
   ServerErrors check_errors() const { return relay_ ? relay_->errors() : ServerErrors(); }
 
@@ -76,12 +86,14 @@ class SegmentFaults {
   bool refuse(const sandbox::WirePacket& packet, sandbox::SendPlan& plan);
   bool copy_request(const StrikeSegment& strike, const sandbox::WirePacket& packet);
   bool overlap_requests(const OverlapRequests& overlap, const sandbox::WirePacket& packet);
+  RequestRelay* active_relay();
   WholeRequest redirected(WholeRequest request, std::optional<std::uint32_t> replica) const;
   void follow_load(const sandbox::WirePacket& packet);
   void follow_rest(const sandbox::WirePacket& packet, core::Duration idle, sandbox::SendPlan& plan);
 
   LinkEffects& effects_;
   sandbox::Subnet subnet_;
+  Secrets secrets_;
   std::vector<Armed> armed_;
   std::optional<OverlapRequests> overlap_;  // It takes the place of the armed race.
   std::vector<FragmentSegments> fragmented_;
@@ -96,7 +108,9 @@ class SegmentFaults {
   std::optional<WholeRequest> next_request_;
   std::optional<std::size_t> awaited_request_;  // its position in `requests_`
   std::optional<Interception> refusal_;
-  std::optional<RequestRelay> relay_;
+  std::optional<RequestRelay> relay_;  // of the check; from then on, `outage_` rests
+  std::optional<HiddenOutage> outage_;
+  ServerErrors usual_load_errors_;
   RequestWatch watch_;
   SegmentObservations seen_;
 };
