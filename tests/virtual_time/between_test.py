@@ -98,6 +98,21 @@ class Excuses(BetweenCase):
         self.assertEqual(self.remarks("between power-cut api at reply 1 after 5s")[0], {})
 
 
+class RepeatedChecks(BetweenCase):
+    def run_check(self, check, status):
+        self.write_design("notifying", "write_own_note", hosts=("store", "stub"), check=check)
+        return self.run_application(*self.faults("1s kill stub", "2s restart stub"), status=status)
+
+    def test_a_control_that_has_written_twice_does_not_blame_the_check(self):
+        self.assertIn("the write has failed", findings_of(self.run_check(f"{APP} write_own_note", 0), "note")["check-repeated"])
+
+    def test_a_control_that_has_written_twice_does_not_excuse_another_failure(self):
+        # Only the first attempt after the restart fails, as with a check that clears what it compares.
+        check = (f"mkdir $BRUIT_DIR/seen || exit 0; {APP} read_notice || is_lost=yes; {APP} write_own_note || true; "
+                 '[ -z "$is_lost" ] || { echo a notice is lost; exit 1; }')
+        self.assertIn("a notice is lost", findings_of(self.run_check(check, 2), "doubt")["check-repeated"])
+
+
 class Searches(BetweenCase):
     def test_the_default_search_finds_an_early_reply_and_the_finding_replays(self):
         self.write_design("early")

@@ -147,7 +147,7 @@ TEST(SavedFinding, RefusesEveryFlagThatCouldRunOrWriteSomething) {
 }
 
 TEST(SavedFinding, NamesTheLineOfAnError) {
-  EXPECT_THAT(error_in(edited("finding: 1", "finding: 5")),
+  EXPECT_THAT(error_in(edited("finding: 1", "finding: 6")),
               testing::AllOf(StartsWith("line 1: "), HasSubstr("newer release")));
   EXPECT_THAT(error_in(edited("count 3", "count 4")), StartsWith("line 7: test: --concurrency"));
   EXPECT_THAT(error_in(edited("7/20", "21/20")), StartsWith("line 14: original-fails"));

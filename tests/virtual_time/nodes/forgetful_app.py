@@ -80,7 +80,7 @@ def pooled(request, value):
 
 def notifying(request, value):
     reply = durable(request, value)
-    on_pool("stub", "PUT /changed", "")
+    on_pool("stub", "PUT /changed", "yes")
     return reply
 
 
@@ -123,6 +123,16 @@ def write_twice(api):
     call(api, "POST /note", "a")
     call(api, "POST /note", "b")
     read_back(api, "ab")
+
+
+def write_own_note(api):
+    path = f"/{time.time_ns()}"
+    assert call(api, f"POST {path}", "a")[0] == 200, "the write has failed"
+    assert call(api, f"GET {path}") == (200, "a"), "the note is wrong"
+
+
+def read_notice(_):
+    sys.exit(ask("stub", "GET /changed") != (200, "yes"))
 
 
 def compare_clocks(api):

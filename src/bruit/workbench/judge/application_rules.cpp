@@ -312,7 +312,7 @@ class ApplicationJudge : ApplicationFindings {
       finding.message = failures.front();
       finding.origin = checks.front().origin;
       add_further_tests(finding, checks.front());
-    } else if (control && control->has_passed) {
+    } else if (control && (control->has_passed || record.has_control_written_twice)) {
       add(kind, Severity::note, {fmt::format("{}. It had failed: {}", sentence, message)}).message =
           message;
     } else if (control) {

@@ -190,7 +190,10 @@ struct ApplicationRecord {
   bool is_rest_cut_short = false;           // because the services were busy
   std::vector<CommandRun> checks{};
   std::vector<CommandRun> late_checks{};      // They follow those that decide the verdict.
-  std::optional<CommandRun> control_check{};  // as run_check_control() returns it
+  std::optional<CommandRun> control_check{};  // the only attempt of run_check_control()
+  bool has_control_written_twice = false;  // That alone explains the failure of `control_check`.
+  // The numbers of the last check's writing requests that were resent after they had arrived.
+  std::set<std::size_t> resent_check_writes{};
   std::set<std::pair<std::string, unsigned>> check_errors{};  // the ServerErrors of the last check
   AbandonedRequests abandoned{};
   std::vector<UnansweredRequest> unanswered{};  // as run_request_controls() returns them

@@ -105,7 +105,7 @@ TestRun run_test(const TestOptions& options, const Program& program,
       observed.second_run_differs = repeat->run_again(program, report, on_progress, stop);
     }
     if (auto& record = report.application; record && needs_check_control(options, *record)) {
-      record->control_check = run_check_control(options, *record, program,
+      run_check_control(options, *record, program,
                                                 store.folder() / "control", on_progress, stop);
     }
     run_load_controls(engine, report, {program, store.folder() / "rerun", on_progress, stop});

@@ -23,14 +23,16 @@ constexpr Duration quick_reply_time = std::chrono::milliseconds(100);
 
 }  // namespace
 
-void RequestRelay::hide(Errors errors, ServerErrors usual) {
+void RequestRelay::hide(Errors errors, ServerErrors usual, std::set<std::size_t> doubled) {
+  doubled_ = std::move(doubled);
   hidden_ = errors;
   usual_ = std::move(usual);
 }
 
-bool RequestRelay::is_unusual(const WholeRequest& request, unsigned status) const {
+bool RequestRelay::counts_as_error(const Client& client, unsigned status) {
+  if (doubled_.erase(client.number) > 0) return true;
   if (!hidden_ || (status != 0 && status < first_server_error)) return false;
-  return !usual_.contains({shape_of_message(request.label), status});
+  return !usual_.contains({shape_of_message(client.request.value().label), status});
 }
 
 bool RequestRelay::may_resend(const Client& client, Time now) const {
@@ -43,7 +45,7 @@ void RequestRelay::give_up(Client& client) {
   unfollowed_hosts_.insert(client.host);
 }
 
-void RequestRelay::take_request(Client& client, Time now) const {
+void RequestRelay::take_request(Client& client, Time now) {
   std::optional<HttpMessage> message = client.requests.next();
   if (!message) return;
   client.request = {label_of_http_request(
@@ -54,6 +56,7 @@ void RequestRelay::take_request(Client& client, Time now) const {
                     message->keeps_alive,
                     !is_writing_method(message->method)};
   client.asked = now;
+  client.number = ++request_count_;
   client.has_continued = false;
   if (client.route != Client::Route::relayed || !client.has_had_reply) return;
   client.attempts = 0;
@@ -81,7 +84,7 @@ void RequestRelay::on_server_segment(Client& client, const sandbox::WirePacket& 
     if (!is_end && is_interim_reply(packet.bytes)) return;
     const unsigned status = status_at_start_of(without_continue(packet.bytes));
     const bool is_unused = !client.has_had_reply && !client.has_closed;
-    if (client.request ? (is_end || status != 0) && is_unusual(*client.request, status)
+    if (client.request ? (is_end || status != 0) && counts_as_error(client, status)
                        : is_end && hidden_ && is_unused) {
       client.route = Client::Route::failed;
       return;
@@ -192,7 +195,7 @@ bool RequestRelay::await_request(std::uint64_t connection, Client& client,
 
 // A client that has closed a reused connection has gone, and has not merely closed its own side.
 bool RequestRelay::pass_on(std::uint64_t connection, Client& client, sandbox::Segments& network,
-                           Time now) const {
+                           Time now) {
   OwnRequest& attempt = client.attempt.value();
   const bool has_ended = attempt.record().ended.has_value();
   const bool is_over =
@@ -218,8 +221,9 @@ bool RequestRelay::relay(std::uint64_t connection, Client& client, sandbox::Segm
   if (!client.request) return await_request(connection, client, network, now);
   if (!client.attempt) {
     if (now < client.due) return true;
-    if (client.has_arrived && !client.request->only_reads && resent_write_.empty()) {
-      resent_write_ = client.request->label;
+    if (client.has_arrived && !client.request->only_reads) {
+      if (resent_writes_.empty()) resent_write_ = client.request->label;
+      resent_writes_.insert(client.number);
     }
     client.attempt.emplace(*client.request);
     client.due = hidden_ == Errors::of_check ? now + race_length_max : Time::max();
@@ -231,7 +235,7 @@ bool RequestRelay::relay(std::uint64_t connection, Client& client, sandbox::Segm
   const unsigned status = client.attempt->status();
   const bool has_result = record.ended || status != 0;
   if (!has_result && now < client.due) return true;
-  if (!has_result || !is_unusual(*client.request, status) || !may_resend(client, now)) {
+  if (!has_result || !counts_as_error(client, status) || !may_resend(client, now)) {
     return pass_on(connection, client, network, now);
   }
   client.has_arrived = client.has_arrived || record.order != 0;

@@ -9,6 +9,7 @@
 // beforehand. It cannot detach one that has another protocol, or a reply that has not ended.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -35,7 +36,8 @@ class RequestRelay {
   explicit RequestRelay(Secrets secrets) : secrets_(std::move(secrets)) {}
 
   // Until this call, the relay changes nothing, and only collects errors().
-  void hide(Errors errors, ServerErrors usual);
+  // The first reply to each request with a number in `doubled` counts as an error, whatever it is.
+  void hide(Errors errors, ServerErrors usual, std::set<std::size_t> doubled = {});
 
   // For each segment of a connection that the host of the steps has opened, as it is sent. Returns
   // whether the step neither has sent it nor will get it.
@@ -60,6 +62,8 @@ class RequestRelay {
   const std::set<std::uint32_t>& unfollowed_hosts() const { return unfollowed_hosts_; }
   // The label of the first writing request that was resent after it had arrived, or empty.
   const std::string& resent_write() const { return resent_write_; }
+  // The numbers of all such requests. Requests count from 1.
+  const std::set<std::size_t>& resent_writes() const { return resent_writes_; }
   // Those that have reached the clients on their own connections.
   const ServerErrors& errors() const { return errors_; }
 
@@ -75,6 +79,7 @@ class RequestRelay {
     HttpReader replies{HttpReader::Direction::replies};  // while it is watched
     std::optional<WholeRequest> request{};               // whose reply has not ended
     core::Time asked{};                                  // when `request` was complete
+    std::size_t number = 0;  // of `request`
     bool is_answered = false;                            // The client has a part of that reply.
     bool has_had_reply = false;
     bool has_closed = false;
@@ -93,19 +98,19 @@ class RequestRelay {
     bool is_whole = false;
   };
 
-  void take_request(Client& client, core::Time now) const;
+  void take_request(Client& client, core::Time now);
   void on_client_segment(Client& client, const sandbox::WirePacket& packet);
   void on_server_segment(Client& client, const sandbox::WirePacket& packet);
   void keep(Client& client, const sandbox::WirePacket& packet, sandbox::SendPlan& plan);
   void give_up(Client& client);
-  bool is_unusual(const WholeRequest& request, unsigned status) const;
+  bool counts_as_error(const Client& client, unsigned status);
   bool may_resend(const Client& client, core::Time now) const;
   // These return whether the connection goes on.
   static bool await_request(std::uint64_t connection, Client& client, sandbox::Segments& network,
                             core::Time now);
   bool relay(std::uint64_t connection, Client& client, sandbox::Segments& network, core::Time now);
   bool pass_on(std::uint64_t connection, Client& client, sandbox::Segments& network,
-               core::Time now) const;
+               core::Time now);
 
   Secrets secrets_;
   std::optional<Errors> hidden_;
@@ -117,6 +122,9 @@ class RequestRelay {
   std::optional<Kept> kept_;
   std::set<std::uint32_t> unfollowed_hosts_;
   std::string resent_write_;
+  std::set<std::size_t> resent_writes_;
+  std::set<std::size_t> doubled_;  // that have had no reply yet
+  std::size_t request_count_ = 0;
 };
 
 }  // namespace bruit::workbench

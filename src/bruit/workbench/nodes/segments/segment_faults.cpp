@@ -68,9 +68,11 @@ bool SegmentFaults::holds_load(Time now) const {
   return outage_ ? outage_->holds_load() : race_ && !race_->is_over();
 }
 
-void SegmentFaults::begin_check(const std::optional<ServerErrors>& usual) {
+void SegmentFaults::begin_check(const Application& application) {
   relay_.emplace(secrets_);
-  if (usual) relay_->hide(RequestRelay::Errors::of_check, *usual);
+  if (const std::optional<ServerErrors>& usual = application.usual_check_errors) {
+    relay_->hide(RequestRelay::Errors::of_check, *usual, application.doubled_check_requests);
+  }
 }
 
 RequestRelay* SegmentFaults::active_relay() {

@@ -53,10 +53,10 @@ class SegmentFaults {
   // must not make the step time out.
   bool holds_load(core::Time now) const;
 
-  // An attempt of the check begins. With `usual`, the relay hides all other errors from it.
-  void begin_check(const std::optional<ServerErrors>& usual);
-  // Those of its latest attempt.
-  ServerErrors check_errors() const { return relay_ ? relay_->errors() : ServerErrors(); }
+  // An attempt of the check begins. In a control, the relay hides unusual errors from it.
+  void begin_check(const Application& application);
+  // That of its latest attempt, or null.
+  const RequestRelay* check_relay() const { return relay_ ? &*relay_ : nullptr; }
 
   RequestWatch& watch() { return watch_; }
   const RequestWatch& watch() const { return watch_; }
