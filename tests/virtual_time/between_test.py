@@ -1,5 +1,6 @@
 """The fault `between`: an outage that the load cannot notice, and the controls that excuse a correct application."""
 import shlex
+import shutil
 
 from application_case import PYTHON, ApplicationCase, findings_of
 from harness import NODES
@@ -47,6 +48,24 @@ class Hiding(BetweenCase):
     def test_an_error_of_the_baseline_is_not_resent(self):
         self.write_design("durable", "expect_error")
         self.assert_unnoticed(f"{KILL_API} expecting errors")
+
+
+class Clients(BetweenCase):
+    """Each keeps its connection open if it can, and has a timeout that is shorter than the outage."""
+
+    def assert_client_passes(self, program, arguments):
+        if not shutil.which(program):
+            self.skipTest(f"{program} is not installed")
+        self.write({"api": f"{APP} api durable", "store": f"{APP} store"}, load=f"{program} {arguments}")
+        self.assert_unnoticed("between power-cut api at reply 1 wait 1min")
+
+    def test_curl(self):
+        self.assert_client_passes("curl", "--fail-early -fsS -m 2 -X POST http://api/a http://api/b http://api/c")
+
+    def test_fetch_of_node(self):
+        script = ("for (const method of ['POST', 'POST', 'GET']) await (await fetch('http://api/a', "
+                  "{method, signal: AbortSignal.timeout(2000)})).text()")
+        self.assert_client_passes("node", f"--input-type=module -e {shlex.quote(script)}")
 
 
 class Findings(BetweenCase):
@@ -120,6 +139,14 @@ class Searches(BetweenCase):
         self.assertRegex(results["why"], "^The load failed when api was killed just after the reply")
         self.assertIn("Still fails", self.bruit("replay", results["finding"], status=1).said)
         self.hunt("--kinds", "between", "--ignore", results["finding"])
+
+    def test_a_search_finds_a_file_that_is_never_synced(self):
+        self.write_design("unsynced", hosts=())
+        self.assertRegex(self.hunt("--kinds", "between", status=1).results["why"], "^The load failed when api lost power")
+
+    def test_a_search_only_warns_of_a_stub_and_names_the_flag(self):
+        self.write_design("stubbed", hosts=("stub",))
+        self.assertRegex(self.hunt("--kinds", "between").said, r"--fail-on volatile-state.*\n  in 1 run: .* when stub was")
 
     def test_a_volatile_service_is_exempt(self):
         self.write_design("early", api={"volatile": True})
