@@ -11,8 +11,8 @@ KILL_API = "between kill api at reply 1"
 
 class BetweenCase(ApplicationCase):
     def write_design(self, design, load="write_and_read", hosts=("store",), api=None, **keys):
-        self.write({"api": {"command": f"{APP} api {design}", **(api or {})}, **{each: f"{APP} {each}" for each in hosts}},
-                   load=f"{APP} {load}", **keys)
+        others = {each: f"{APP} {each}" for each in hosts}
+        self.write({"api": {"command": f"{APP} api {design}", **(api or {})}, **others}, load=f"{APP} {load}", **keys)
 
     def strike(self, fault, *flags, status=0):
         return self.run_application(*self.faults("0s sync", f"0s {fault}"), *flags, status=status)
@@ -123,7 +123,8 @@ class RepeatedChecks(BetweenCase):
         return self.run_application(*self.faults("1s kill stub", "2s restart stub"), status=status)
 
     def test_a_control_that_has_written_twice_does_not_blame_the_check(self):
-        self.assertIn("the write has failed", findings_of(self.run_check(f"{APP} write_own_note", 0), "note")["check-repeated"])
+        run = self.run_check(f"{APP} write_own_note", 0)
+        self.assertIn("the write has failed", findings_of(run, "note")["check-repeated"])
 
     def test_a_control_that_has_written_twice_does_not_excuse_another_failure(self):
         # Only the first attempt after the restart fails, as with a check that clears what it compares.
@@ -142,11 +143,13 @@ class Searches(BetweenCase):
 
     def test_a_search_finds_a_file_that_is_never_synced(self):
         self.write_design("unsynced", hosts=())
-        self.assertRegex(self.hunt("--kinds", "between", status=1).results["why"], "^The load failed when api lost power")
+        results = self.hunt("--kinds", "between", status=1).results
+        self.assertRegex(results["why"], "^The load failed when api lost power")
 
     def test_a_search_only_warns_of_a_stub_and_names_the_flag(self):
         self.write_design("stubbed", hosts=("stub",))
-        self.assertRegex(self.hunt("--kinds", "between").said, r"--fail-on volatile-state.*\n  in 1 run: .* when stub was")
+        self.assertRegex(self.hunt("--kinds", "between").said,
+                         r"--fail-on volatile-state.*\n  in 1 run: .* when stub was")
 
     def test_a_volatile_service_is_exempt(self):
         self.write_design("early", api={"volatile": True})

@@ -191,7 +191,7 @@ struct ApplicationRecord {
   std::vector<CommandRun> checks{};
   std::vector<CommandRun> late_checks{};      // They follow those that decide the verdict.
   std::optional<CommandRun> control_check{};  // the only attempt of run_check_control()
-  bool has_control_written_twice = false;  // That alone explains the failure of `control_check`.
+  bool has_control_written_twice = false;     // That alone explains the failure of `control_check`.
   // The numbers of the last check's writing requests that were resent after they had arrived.
   std::set<std::size_t> resent_check_writes{};
   std::set<std::pair<std::string, unsigned>> check_errors{};  // the ServerErrors of the last check

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -14,23 +15,28 @@
 namespace bruit::workbench {
 namespace {
 
+bool has_same_words(const CommandRun& one, const CommandRun& other) {
+  return one.ending == other.ending && one.command == other.command &&
+         one.message == other.message && one.origin.source == other.origin.source &&
+         std::ranges::equal(one.further_failures, other.further_failures, {},
+                            &CommandFailure::message, &CommandFailure::message);
+}
+
 // `options` and `control` are those of the first control.
 bool fails_by_resent_writes(TestOptions options, const ApplicationRecord& control,
                             const ControlRuns& runs) {
   const CommandRun& failed = control.checks.front();
   if (failed.has_passed || control.resent_check_writes.empty()) return false;
-  auto doubling = std::make_shared<Application>(*options.environment.application);
-  doubling->doubled_check_requests = control.resent_check_writes;
-  options.environment.application = std::move(doubling);
   options.faults.scenario = std::make_shared<const Scenario>();
-  const std::vector<CommandRun> checks =
-      runs.run(std::move(options), [](const SandboxHost&, Time) { return false; }).record.checks;
-  if (checks.empty()) return false;
-  const CommandRun& doubled = checks.front();
-  return doubled.ending == failed.ending && doubled.command == failed.command &&
-         doubled.message == failed.message && doubled.origin.source == failed.origin.source &&
-         std::ranges::equal(doubled.further_failures, failed.further_failures, {},
-                            &CommandFailure::message, &CommandFailure::message);
+  const auto checks_with = [&](std::set<std::size_t> doubled) {
+    auto application = std::make_shared<Application>(*options.environment.application);
+    application->doubled_check_requests = std::move(doubled);
+    options.environment.application = std::move(application);
+    return runs.run(options, [](const SandboxHost&, Time) { return false; }).record.checks;
+  };
+  const std::vector<CommandRun> doubled = checks_with(control.resent_check_writes);
+  return !doubled.empty() && has_same_words(doubled.front(), failed) &&
+         std::ranges::any_of(checks_with({}), &CommandRun::has_passed);
 }
 
 }  // namespace

@@ -3,9 +3,9 @@
 // earlier attempt, which may have cleared or repaired the data.
 //
 // In that attempt, bruit resends each request that meets an error which the passing attempt did not
-// have. A write may then take effect twice. If the attempt fails after such a resend, a second
-// control has no fault, and sends the same writes twice. A failure with exactly the same words there
-// shows that the resend is to blame.
+// have. A write may then take effect twice. If the attempt fails after such a resend, two further
+// controls have no fault. The resend is to blame if the check fails with exactly the same words
+// when bruit sends those writes twice, and passes when it does not.
 #pragma once
 
 #include <atomic>

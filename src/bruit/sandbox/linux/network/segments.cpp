@@ -145,6 +145,7 @@ void Network::adopt(std::uint64_t connection) {
   stand_in.local = client->local;
   stand_in.remote = client->remote;
   stand_in.connection.peer = server->id;
+  stand_in.connection.unacknowledged = client->connection.unacknowledged;
   server->connection.peer = stand_in.id;
 }
 

@@ -79,7 +79,7 @@ class RequestRelay {
     HttpReader replies{HttpReader::Direction::replies};  // while it is watched
     std::optional<WholeRequest> request{};               // whose reply has not ended
     core::Time asked{};                                  // when `request` was complete
-    std::size_t number = 0;  // of `request`
+    std::size_t number = 0;                              // of `request`
     bool is_answered = false;                            // The client has a part of that reply.
     bool has_had_reply = false;
     bool has_closed = false;
