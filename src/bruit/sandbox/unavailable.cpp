@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "bruit/sandbox/capabilities.h"
+#include "bruit/sandbox/libraries.h"
 
 namespace bruit::sandbox {
 
@@ -65,6 +66,7 @@ UserWait Sandbox::user_wait() const { return {}; }
 void Sandbox::note_user() {}
 std::vector<ProcessEntry> Sandbox::processes() const { return {}; }
 void Sandbox::write_core(pid_t, int) const {}
+std::vector<Library> libraries_of(const ProcessEntry&) { return {}; }
 std::uint64_t Tracer::crashes() const { return 0; }
 void Tracer::halt_at_crashes(bool) {}
 void Sandbox::note_disk_change() {}

@@ -14,6 +14,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <memory>
+#include <ranges>
 #include <stdexcept>
 #include <string>
 #include <system_error>
@@ -28,6 +29,7 @@
 #include "bruit/platform/descriptor.h"
 #include "bruit/platform/processes.h"
 #include "bruit/platform/search_path.h"
+#include "bruit/sandbox/libraries.h"
 #include "bruit/workbench/nodes/processes/descendants.h"
 #include "bruit/workbench/options/application.h"
 
@@ -35,6 +37,9 @@ namespace bruit::cli {
 namespace {
 
 using Processes = std::vector<sandbox::ProcessEntry>;
+
+// where distributions install the debug information of their libraries
+constexpr const char* debug_directory = "/usr/lib/debug";
 
 std::string list_of_processes(const Processes& processes) {
   std::string text;
@@ -82,26 +87,73 @@ platform::Descriptor create_private_file(const std::filesystem::path& path) {
   throw std::system_error(errno, std::generic_category(), "cannot create " + path.string());
 }
 
-// The words before the core file. A program that only the host's private files have is copied to
-// `copy`.
+bool is_same_file(const std::string& outside, const std::string& link) {
+  return workbench::hash_text_of_file(outside) == workbench::hash_text_of_file(link);
+}
+
+void copy_private_file(const std::string& link, const std::filesystem::path& copy) {
+  std::filesystem::remove(copy);
+  std::filesystem::copy_file(link, copy);
+  std::filesystem::permissions(copy, std::filesystem::perms::owner_all);
+}
+
+// Creates the directories through which gdb looks up a library in `sysroot`, and returns its path
+// there. gdb searches for any other name by its last component, in the solib-search-path.
+std::filesystem::path place_of_library(const std::filesystem::path& sysroot,
+                                       const std::filesystem::path& name) {
+  if (name.is_relative()) return sysroot / name.filename();
+  std::filesystem::path directory;
+  for (const std::filesystem::path& component : name.parent_path()) {
+    directory = (directory / component).lexically_normal();
+    std::filesystem::create_directories(sysroot / directory.relative_path());
+  }
+  return sysroot / directory.relative_path() / name.filename();
+}
+
+// gdb opens each library by the dynamic linker's name for it. If such a name leads to another file
+// outside the host, `sysroot` gets a copy of that library and links to the others, and this
+// function returns true. `root` is that of the host's image, or empty.
+bool gather_libraries(const sandbox::ProcessEntry& process, const std::string& root,
+                      const std::filesystem::path& sysroot) {
+  std::vector<sandbox::Library> libraries = sandbox::libraries_of(process);
+  const auto outside = std::ranges::partition(libraries, [&](const sandbox::Library& each) {
+    return !each.name.starts_with('/') || !is_same_file(root + each.name, each.link);
+  });
+  if (outside.size() == libraries.size()) return false;
+  std::filesystem::remove_all(sysroot);
+  std::filesystem::create_directory(sysroot);
+  std::filesystem::permissions(sysroot, std::filesystem::perms::owner_all);
+  for (const sandbox::Library& each : std::ranges::subrange(libraries.begin(), outside.begin())) {
+    copy_private_file(each.link, place_of_library(sysroot, each.name));
+  }
+  std::error_code exists;
+  for (const sandbox::Library& each : outside) {
+    std::filesystem::create_symlink(root + each.name, place_of_library(sysroot, each.name), exists);
+  }
+  std::filesystem::create_symlink(root + debug_directory,
+                                  place_of_library(sysroot, debug_directory), exists);
+  return true;
+}
+
+// The words before the core file. What only the host's private files have is copied to paths that
+// begin with `prefix`.
 std::vector<std::string> gdb_words(const workbench::InspectedTest& test, std::uint32_t host,
                                    const sandbox::ProcessEntry& process,
-                                   const std::filesystem::path& copy) {
+                                   const std::string& prefix) {
   std::vector<std::string> words{"gdb", "-q"};
   std::string root;
   if (const auto& application = test.options.environment.application) {
     if (const auto& image = application->hosts[host].image) root = image->files.root;
   }
-  if (!root.empty()) words.insert(words.end(), {"-iex", "set sysroot " + root});
-  const std::string program = root + process.program;
-  const bool is_outside =
-      workbench::hash_text_of_file(program) == workbench::hash_text_of_file(process.link);
-  if (!is_outside) {
-    std::filesystem::remove(copy);
-    std::filesystem::copy_file(process.link, copy);
-    std::filesystem::permissions(copy, std::filesystem::perms::owner_all);
+  if (const std::string sysroot = prefix + "libraries"; gather_libraries(process, root, sysroot)) {
+    words.insert(words.end(),
+                 {"-iex", "set sysroot " + sysroot, "-iex", "set solib-search-path " + sysroot});
+  } else if (!root.empty()) {
+    words.insert(words.end(), {"-iex", "set sysroot " + root});
   }
-  words.push_back(is_outside ? program : copy.string());
+  const bool is_outside = is_same_file(root + process.program, process.link);
+  words.push_back(is_outside ? root + process.program : prefix + "program");
+  if (!is_outside) copy_private_file(process.link, words.back());
   return words;
 }
 
@@ -152,7 +204,7 @@ void write_cores(const InspectRequest& request, const workbench::InspectedTest& 
     if (test.interrupted) return;
     const std::string name = directory / fmt::format("{}.{}", request.host, process.id);
     hosts.write_core(host, process.real_id, create_private_file(name + ".core").get());
-    std::vector<std::string> words = gdb_words(test, host, process, name + ".program");
+    std::vector<std::string> words = gdb_words(test, host, process, name + ".");
     words.push_back(name + ".core");
     workbench::say_to(stdout, "# {}\n{}\n", workbench::excerpt(process.command), shell_line(words));
   }
@@ -171,7 +223,8 @@ std::optional<int> run_gdb(const InspectRequest& request, const workbench::Inspe
   if (!core) throw std::system_error(errno, std::generic_category(), "cannot create a core file");
   const int descriptor = ::fileno(core.get());
   hosts.write_core(host, process.real_id, descriptor);
-  std::vector<std::string> words = gdb_words(test, host, process, test.folder / "program");
+  std::vector<std::string> words =
+      gdb_words(test, host, process, std::filesystem::absolute(test.folder) / "");
   words.push_back(fmt::format("/dev/fd/{}", descriptor));
   std::vector<char*> pointers(words.size() + 1);
   std::ranges::transform(words, pointers.begin(), [](std::string& word) { return word.data(); });

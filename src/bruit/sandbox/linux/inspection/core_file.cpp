@@ -1,19 +1,22 @@
 #include "bruit/sandbox/linux/inspection/core_file.h"
 
 #include <elf.h>
+#include <fcntl.h>
 #include <sys/procfs.h>
 #include <sys/ptrace.h>
 #include <sys/uio.h>
 
 #include <algorithm>
+#include <array>
 #include <cstring>
-#include <fstream>
-#include <sstream>
+#include <filesystem>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "bruit/sandbox/linux/inspection/crashes.h"
+#include "bruit/sandbox/linux/inspection/mappings.h"
 #include "bruit/sandbox/linux/network/bytes.h"
 #include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/throw_error.h"
@@ -21,49 +24,26 @@
 namespace bruit::sandbox {
 namespace {
 
-// One entry of /proc/PID/smaps.
-struct CoreMapping {
-  Word begin = 0;
-  Word end = 0;
-  Word offset = 0;
-  std::string mode{};  // "rw-p"
-  std::string path{};
-  bool has_own_pages = false;  // that no file has
-  bool is_excluded = false;    // by madvise(), or because it is a device's memory
+// The program and its libraries, whose unchanged pages a debugger reads from their files.
+std::set<std::string> paths_of_code(const Tracee& tracee,
+                                    const std::vector<ProcessMapping>& mappings) {
+  std::set<std::string> with_header;
+  std::set<std::string> paths;
+  for (const ProcessMapping& mapping : mappings) {
+    if (!mapping.has_file()) continue;
+    const auto magic = tracee.get<std::array<char, SELFMAG>>(mapping.begin);
+    if (mapping.offset == 0 && std::string_view(magic) == ELFMAG) with_header.insert(mapping.path);
+    if (mapping.mode == "r-xp" && with_header.contains(mapping.path)) paths.insert(mapping.path);
+  }
+  return paths;
+}
 
-  bool has_file() const { return path.starts_with('/') && !path.ends_with(" (deleted)"); }
-  Elf64_Word flags() const {
-    return PF_R | (mode[1] == 'w' ? PF_W : 0) | (mode[2] == 'x' ? PF_X : 0);
-  }
-  // A debugger reads unchanged pages from their file, which it identifies by its first page.
-  Word dumped_size(Word page) const {
-    if (is_excluded) return 0;
-    if (has_own_pages || (!path.empty() && !has_file())) return end - begin;
-    return has_file() && offset == 0 ? page : 0;
-  }
-};
-
-std::vector<CoreMapping> readable_mappings_of(const Tracee& tracee) {
-  std::vector<CoreMapping> mappings;
-  std::ifstream file(tracee.proc_path("smaps"));
-  for (std::string line; std::getline(file, line);) {
-    std::istringstream fields(line);
-    std::string word;
-    if (line.starts_with("Anonymous:") || line.starts_with("Swap:")) {
-      Word size = 0;
-      if (fields >> word >> size && size > 0) mappings.back().has_own_pages = true;
-    } else if (line.starts_with("VmFlags:")) {
-      mappings.back().is_excluded = line.contains(" dd");
-    } else if (line.find('-') < line.find(' ')) {
-      CoreMapping& mapping = mappings.emplace_back();
-      char dash = 0;
-      fields >> std::hex >> mapping.begin >> dash >> mapping.end >> mapping.mode >>
-          mapping.offset >> word >> word >> std::ws;
-      std::getline(fields, mapping.path);
-    }
-  }
-  std::erase_if(mappings, [](const CoreMapping& each) { return !each.mode.starts_with('r'); });
-  return mappings;
+// A debugger identifies a file of code by its first page. It shows zeros for any other page that
+// the core lacks.
+Word dumped_size(const ProcessMapping& mapping, bool is_of_code, Word page) {
+  if (mapping.has_own_pages) return mapping.end - mapping.begin;
+  if (is_of_code && mapping.mode.ends_with('p')) return mapping.offset == 0 ? page : 0;
+  return mapping.path.empty() ? 0 : mapping.end - mapping.begin;
 }
 
 std::string core_note(Elf64_Word type, std::string contents, std::string owner = "CORE") {
@@ -139,14 +119,39 @@ void write_to_core(int descriptor, std::string_view bytes, Word offset) {
   }
 }
 
-void dump_segment(const Tracee& tracee, const Elf64_Phdr& segment, int descriptor) {
+// The first page of the mapping, from `at` on, that need not be empty. A store such as LMDB maps
+// far more than its file has, and reading a hole of a file in memory would allocate that page.
+Word next_page_with_data(const Descriptor& file, const ProcessMapping& mapping, Word at,
+                         Word page) {
+  if (!file.is_open()) return at;
+  const off_t data = ::lseek(file.get(), static_cast<off_t>(mapping.offset + at), SEEK_DATA);
+  if (data < 0) return errno == ENXIO ? mapping.end - mapping.begin : at;
+  return (static_cast<Word>(data) - mapping.offset) / page * page;
+}
+
+Descriptor open_mapped_file(const Tracee& tracee, const ProcessMapping& mapping) {
+  if (mapping.has_own_pages) return {};
+  const std::string link = link_of_mapping(tracee, mapping);
+  std::error_code ignored;
+  if (!std::filesystem::is_regular_file(link, ignored)) return {};
+  return Descriptor(::open(link.c_str(), O_RDONLY | O_CLOEXEC));
+}
+
+void dump_segment(const Tracee& tracee, const ProcessMapping& mapping, const Elf64_Phdr& segment,
+                  int descriptor) {
+  const Descriptor file = open_mapped_file(tracee, mapping);
   const std::string zeros(segment.p_align, '\0');
   std::string page = zeros;
-  for (Word at = 0; at < segment.p_filesz; at += page.size()) {
-    if (tracee.read(segment.p_vaddr + at, page.data(), page.size()) && page != zeros) {
-      write_to_core(descriptor, page, segment.p_offset + at);
-    }
+  for (Word at = 0; (at = next_page_with_data(file, mapping, at, page.size())) < segment.p_filesz;
+       at += page.size()) {
+    const bool is_readable = tracee.read(segment.p_vaddr + at, page.data(), page.size());
+    if (!is_readable && mapping.path.starts_with('/')) break;  // at the end of the file
+    if (is_readable && page != zeros) write_to_core(descriptor, page, segment.p_offset + at);
   }
+}
+
+Elf64_Word flags_of_segment(const ProcessMapping& mapping) {
+  return PF_R | (mapping.mode[1] == 'w' ? PF_W : 0) | (mapping.mode[2] == 'x' ? PF_X : 0);
 }
 
 }  // namespace
@@ -155,7 +160,7 @@ void write_core_file(const Machine& machine, pid_t pid, int descriptor) {
   const auto page = static_cast<Word>(::sysconf(_SC_PAGESIZE));
   const std::vector<const Thread*> threads = live_threads_of(machine, pid);
   const Tracee& tracee = threads.at(0)->tracee;
-  std::vector<CoreMapping> mappings = readable_mappings_of(tracee);
+  std::vector<ProcessMapping> mappings = readable_mappings_of(tracee);
   if (mappings.empty()) throw_error("cannot read the memory of a process", EACCES);
   mappings.resize(std::min<std::size_t>(mappings.size(), PN_XNUM - 2));
   const std::string notes = notes_of_process(machine, threads);
@@ -163,16 +168,17 @@ void write_core_file(const Machine& machine, pid_t pid, int descriptor) {
   std::string head = bytes_of(core_header(mappings.size() + 1)) +
                      bytes_of(Elf64_Phdr{PT_NOTE, 0, offset, 0, 0, notes.size(), 0, 4});
   offset = (offset + notes.size() + page - 1) / page * page;
-  for (const CoreMapping& mapping : mappings) {
+  const std::set<std::string> code = paths_of_code(tracee, mappings);
+  for (const ProcessMapping& mapping : mappings) {
     const Elf64_Phdr segment{.p_type = PT_LOAD,
-                             .p_flags = mapping.flags(),
+                             .p_flags = flags_of_segment(mapping),
                              .p_offset = offset,
                              .p_vaddr = mapping.begin,
                              .p_paddr = 0,
-                             .p_filesz = mapping.dumped_size(page),
+                             .p_filesz = dumped_size(mapping, code.contains(mapping.path), page),
                              .p_memsz = mapping.end - mapping.begin,
                              .p_align = page};
-    dump_segment(tracee, segment, descriptor);
+    dump_segment(tracee, mapping, segment, descriptor);
     head += bytes_of(segment);
     offset += segment.p_filesz;
   }
