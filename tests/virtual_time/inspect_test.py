@@ -226,6 +226,12 @@ class Details(InspectCase):
             self.assertEqual(ended.stdout.split(), seen.split(), moment)
             self.assertIn(said, ended.stderr)
 
+    def test_every_signal_of_a_crash_is_a_moment(self):
+        for name in "TRAP", "SYS", "FPE", "XFSZ":
+            self.write(load=f"kill -{name} $$")
+            self.assertIn(f"dies of signal {signal.Signals['SIG' + name].value} ",
+                          self.inspect("test", "--at", "crash", "--run", "true").stderr)
+
     def test_an_error_names_its_cause(self):
         self.write_counter()
         for flags, said in ((["db"], 'no host "db". Name one of test, counter'),
@@ -275,6 +281,26 @@ class Debugger(InspectCase):
             self.write({"orders": service}, load="sleep 5")
             self.assertRegex(self.backtrace(self.inspect("orders", "--at", "crash", "--core", "cores").stdout),
                              r"(?s)settle_order.*crash_later.*start_thread")
+
+    def compile_library(self):
+        """The real directory `lib` has another library of the same name."""
+        (self.directory / "lib").mkdir()
+        for flags in ("-shared -fPIC -DLIBRARY=parse_record -Wl,-soname,librecord.so.1 -o new.so",
+                      "-shared -fPIC -DLIBRARY=outdated -o lib/librecord.so.1", "./new.so -o api"):
+            subprocess.run([os.environ.get("CC", "cc"), "-g", NODES / "crash_in_library.c", *flags.split()],
+                           cwd=self.directory, check=True)
+
+    def test_gdb_shows_mapped_files_and_private_libraries(self):
+        self.compile_library()
+        prepare = "mkdir own; cp new.so own; ln -s new.so own/librecord.so.1; cp new.so lib/librecord.so.1"
+        for directory in "$PWD/own", "own", "$PWD/own/../lib":
+            with self.subTest(directory):
+                self.write({"api": {"prepare": prepare, "command": f"LD_LIBRARY_PATH={directory} exec ./api"}},
+                           load="sleep 5")
+                ended = self.inspect("api", "--at", "crash", "--gdb",
+                                     input="print shared_text\nprint private_text\nprint deleted_text\nbacktrace\n")
+                self.assertRegex(ended.stdout, r'(?s)"ant".*"bee".*"cat".*#0 .* parse_record \(record=0x0\).* main ')
+        self.assertIn("parse_record", self.backtrace(self.inspect("api", "--at", "crash", "--core", "cores").stdout))
 
     def test_the_core_of_a_node_has_its_backtrace_and_is_closed_to_others(self):
         hunt = self.run_program("hunt", "--virtual-time", "-w", "echo", "--exact-node-count", 1, "--seed", 1,

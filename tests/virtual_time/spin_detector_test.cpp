@@ -40,6 +40,11 @@ TEST_F(SpinDetectorTest, PollingIsNoProgress) {
   EXPECT_EQ(seconds_allowed([&](int) { detector.note_rest(/*polls=*/true); }), 10);
 }
 
+TEST_F(SpinDetectorTest, AnApplicationHasAHigherLimit) {
+  detector = SpinDetector(SpinLimits::of_applications());
+  EXPECT_EQ(seconds_allowed([&](int) { detector.note_rest(/*polls=*/true); }), 30);
+}
+
 TEST_F(SpinDetectorTest, SleepingExtendsTheLimit) {
   EXPECT_EQ(seconds_allowed([&](int) { detector.note_rest(/*polls=*/false); }), 60);
 }

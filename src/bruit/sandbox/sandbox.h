@@ -139,7 +139,7 @@ class Tracer {
   // Whether a program has synced a file, on a host or not.
   bool has_seen_sync() const;
 
-  // How often SIGSEGV, SIGBUS, SIGILL, SIGFPE or SIGABRT was about to end a process.
+  // How often a signal of crash_signals.h was about to end a process.
   std::uint64_t crashes() const;
   // While this is set, such a signal is not delivered, and its sandbox never runs a thread again.
   void halt_at_crashes(bool halts);
@@ -207,7 +207,7 @@ class Sandbox {
     // A directory that only this program uses, by its canonical path. A host has its own instead.
     std::string own_directory{};
     // A program that a process of this host executes may load its modules before another thread
-    // runs. It needs a network.
+    // runs, and may compute for longer before it is interrupted. It needs a network.
     bool has_long_first_turns = false;
   };
 

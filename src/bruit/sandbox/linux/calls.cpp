@@ -10,6 +10,7 @@
 #include "bruit/sandbox/linux/container/container_calls.h"
 #include "bruit/sandbox/linux/filter/call_classes.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
+#include "bruit/sandbox/linux/handlers/credentials.h"
 #include "bruit/sandbox/linux/handlers/file_time_calls.h"
 #include "bruit/sandbox/linux/handlers/outlook.h"
 #include "bruit/sandbox/linux/host/line_buffering.h"
@@ -62,7 +63,7 @@ Next with_file_times(Machine& machine, Thread& thread, decltype(CallRule::handle
   const AfterCall after = date_files(machine, thread);
   thread.result.reset();
   const std::optional<Next> in_container = handle_container_call(machine, thread);
-  const Next next = in_container ? *in_container : handler(machine, thread);
+  const Next next = in_container ? *in_container : with_credentials(machine, thread, handler);
   if ((!after && !may_fail) || next != Next::run || thread.is_repeating) return next;
   const long result = thread.result ? *thread.result : thread.tracee.run_call();
   if (after && result >= 0) after(result);
@@ -77,7 +78,7 @@ std::span<const CallRule> call_rules() {
     std::vector<CallRule> rules;
     for (const auto& group :
          {wait_rules(), lock_rules(), transfer_rules(), descriptor_rules(), path_rules(),
-          signal_rules(), time_rules(), process_rules(), real_sync_rules()}) {
+          signal_rules(), time_rules(), process_rules(), real_sync_rules(), watch_rules()}) {
       rules.insert(rules.end(), group.begin(), group.end());
     }
     std::erase_if(rules, is_for_another_processor);

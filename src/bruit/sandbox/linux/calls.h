@@ -32,6 +32,7 @@ std::vector<CallRule> signal_rules();
 std::vector<CallRule> time_rules();
 std::vector<CallRule> process_rules();
 std::vector<CallRule> real_sync_rules();
+std::vector<CallRule> watch_rules();
 
 // All groups together.
 std::span<const CallRule> call_rules();

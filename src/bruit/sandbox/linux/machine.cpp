@@ -97,6 +97,7 @@ Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
       namespaces(namespaces_for(host, view)),
       random(options.seed),
       ids(random(), ::getsid(0)),
+      spin_detector(has_long_first_turns ? SpinLimits::of_applications() : SpinLimits{}),
       now(options.now) {
   clock.data().monotonic = options.now;
   clock.data().wall_offset = options.wall_offset;
@@ -314,6 +315,7 @@ pid_t Machine::adopt(pid_t tid, Process& parent) {
                          .clock_pages = parent.clock_pages,
                          .is_redirected = parent.is_redirected,
                          .timer_files = parent.timer_files,
+                         .watchers = parent.watchers,
                          .fault_action = parent.fault_action,
                          .sync_errors = parent.sync_errors,
                          .opening_sizes = parent.opening_sizes,
@@ -331,6 +333,7 @@ void Machine::end_process(Process& process) {
   const bool was_unused_writer = has_unused_writer(*this, process);
   release_futexes_of(*this, process);
   process.files.clear();
+  process.watchers.clear();
   ++endings;
   for (Process& child : processes) {
     if (child.parent != process.pid || child.parent_death_signal == 0) continue;

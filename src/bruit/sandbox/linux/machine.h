@@ -91,6 +91,7 @@ struct OpenFile {
   std::optional<FileId> id{};               // of a regular file or a directory
   std::optional<Word> status_flags{};       // once they were needed
   bool is_epoll = false;
+  bool is_inotify = false;
   bool is_named_pipe = false;
   // The tracer's own descriptor (handlers/outlook.h). It must not keep the file open for longer.
   std::shared_ptr<DescriptorCopy> copy{};
@@ -99,6 +100,15 @@ struct OpenFile {
   bool can_sync = false;              // It is a file or a directory.
   std::optional<FileId> disk_file{};  // if it is a regular file on the host's disk
   Word flags = 0;                     // of such a file
+};
+
+struct Machine;
+
+// An inotify instance that has had a watch (handlers/file_watches.h).
+struct FileWatcher {
+  Machine* machine = nullptr;  // Only its processes own this structure.
+  Descriptor copy{};           // the tracer's own
+  int seen_size = 0;           // the bytes of the unread events for which threads have been woken
 };
 
 struct Process {
@@ -113,6 +123,7 @@ struct Process {
   std::map<int, Timer> timers{};    // by id
   // By descriptor. A timer belongs to the open file, which copies and children share.
   std::map<int, std::shared_ptr<Timer>> timer_files{};
+  std::map<int, std::shared_ptr<FileWatcher>> watchers{};  // likewise
   SignalAction fault_action{};  // what the program has chosen for SIGSEGV (instructions.h)
   int parent_death_signal = 0;
   // The descriptors that have yet to report a failed sync of their file, with its id.
@@ -270,6 +281,7 @@ struct Neighbourhood {
   Door door;  // by which a program receives its clock if it cannot open it
   std::optional<Network> network;
   FileTimes file_times;
+  std::vector<std::weak_ptr<FileWatcher>> watchers;  // of all sandboxes
   std::optional<OutsideLog> outside_log;
   std::set<FileId> prepared_files;  // the regular ones of all hosts
   std::optional<StartFile> warm_starts;
@@ -367,6 +379,7 @@ struct Machine {
   bool has_resumed_thread = false;    // since the futex words were read
   bool has_signals_in_epoll = false;  // An epoll instance may watch a signalfd.
   bool has_signal_driven_io = false;  // Any change may have caused SIGIO.
+  bool passes_credentials = false;    // A socket has had SO_PASSCRED.
   bool is_terminating = false;        // Sandbox::terminate()
   bool is_halted = false;           // Sandbox::Host::on_change has refused a call, or Thread::crash
   bool has_had_disk_error = false;  // A call has met a full or failing disk.

@@ -24,7 +24,7 @@ long file_system_of(const std::string& path) {
 
 bool is_anonymous(const std::string& path, const std::string& type) {
   std::error_code ignored;
-  return std::filesystem::read_symlink(path, ignored) == "anon_inode:[" + type + "]";
+  return std::filesystem::read_symlink(path, ignored) == "anon_inode:" + type;
 }
 
 FileKind kind_of_file(const Machine& machine, const std::string& path, const struct stat& file) {
@@ -38,7 +38,7 @@ FileKind kind_of_file(const Machine& machine, const std::string& path, const str
   if (S_ISSOCK(file.st_mode)) return FileKind::socket;
   if (S_ISFIFO(file.st_mode)) return FileKind::pipe;
   if (file.st_size > 0 || file_system_of(path) != ANON_INODE_FS_MAGIC) return FileKind::plain;
-  return is_anonymous(path, "signalfd") ? FileKind::signals : FileKind::events;
+  return is_anonymous(path, "[signalfd]") ? FileKind::signals : FileKind::events;
 }
 
 void add_host_properties(const Machine& machine, const Tracee& tracee, int descriptor,
@@ -73,7 +73,9 @@ OpenFile open_file_of(const Machine& machine, Thread& thread, int descriptor) {
     file.blocks_reads = (flags & O_NONBLOCK) == 0 && (flags & O_ACCMODE) != O_WRONLY;
     file.blocks_writes = (flags & O_NONBLOCK) == 0 && (flags & O_ACCMODE) != O_RDONLY;
   }
-  file.is_epoll = file.kind == FileKind::events && is_anonymous(path, "eventpoll");
+  file.is_epoll = file.kind == FileKind::events && is_anonymous(path, "[eventpoll]");
+  file.is_inotify =
+      file.kind == FileKind::events && !file.is_epoll && is_anonymous(path, "inotify");
   if (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) file.id = id_of(status);
   if (machine.host) add_host_properties(machine, thread.tracee, descriptor, status, file);
   return known[descriptor] = file;

@@ -54,7 +54,13 @@ Word receive_clock_file(const Machine& machine, const Tracee& tracee, Injector& 
   const Door& door = machine.neighbourhood.door;
   tracee.put(buffer, door.name().address);
   const Word socket = injector.call(SYS_socket, {AF_UNIX, SOCK_STREAM, 0});
-  injector.call(SYS_connect, {socket, buffer, door.name().size});
+  const long connected = injector.try_call(SYS_connect, {socket, buffer, door.name().size});
+  if (connected == -ECONNREFUSED) {
+    throw std::runtime_error(
+        "started a program in a network namespace of its own, as Chromium does without "
+        "--no-sandbox");
+  }
+  if (connected < 0) throw_error("cannot prepare a traced process", static_cast<int>(-connected));
   send_descriptor(door.admit(tracee.tid()), machine.clock.file());
   tracee.put(buffer, DescriptorMessage(buffer));
   injector.call(SYS_recvmsg, {socket, buffer, MSG_DONTWAIT});
@@ -145,10 +151,12 @@ void trap_instructions_of_executable(Machine& machine, const Tracee& tracee, Sta
 
 void forget_previous_image(Machine& machine, Process& process) {
   process.files.clear();
-  std::erase_if(process.timer_files, [&](const auto& entry) {
+  const auto is_closed = [&](const auto& entry) {
     const std::string path = Tracee(process.pid).link_of(entry.first);
     return ::access(path.c_str(), F_OK) != 0;
-  });
+  };
+  std::erase_if(process.timer_files, is_closed);
+  std::erase_if(process.watchers, is_closed);
   process.fault_action = {};
   process.user.keeps_capabilities = false;
   std::erase_if(process.timers, [](const auto& timer) { return timer.first >= 0; });

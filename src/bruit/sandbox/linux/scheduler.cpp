@@ -14,6 +14,7 @@
 #include "bruit/sandbox/linux/filter/call_filter.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/futexes.h"
+#include "bruit/sandbox/linux/handlers/file_watches.h"
 #include "bruit/sandbox/linux/handlers/outlook.h"
 #include "bruit/sandbox/linux/inspection/crashes.h"
 #include "bruit/sandbox/linux/platform.h"
@@ -66,10 +67,11 @@ void Scheduler::run(Nanos now) {
     if (machine_.streams->feed()) machine_.note_input();
     const bool has_run = run_round();
     if (machine_.is_halted) break;
-    if (has_run) continue;
+    if (has_run || find_file_events(machine_)) continue;
     if (machine_.streams->drain() < nearly_full_pipe) return note_rest();
     ++machine_.changes;
   }
+  find_file_events(machine_);
   machine_.streams->drain();
 }
 

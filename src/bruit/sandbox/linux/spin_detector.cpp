@@ -12,14 +12,12 @@ namespace {
 
 // A program may use the CPU for three times the virtual time.
 constexpr int allowance_per_virtual_time = 3;
-constexpr Nanos debt_max = std::chrono::seconds(10);
 constexpr Nanos reprieve_max = std::chrono::seconds(50);
-constexpr std::uint32_t interruptions_max = 30;
 constexpr Nanos suspicious_debt = std::chrono::seconds(1);
 
 }  // namespace
 
-SpinDetector::SpinDetector() {
+SpinDetector::SpinDetector(SpinLimits limits) : limits_(limits) {
   ::clock_gettime(CLOCK_REALTIME_COARSE, &started_);  // the clock that dates files
 }
 
@@ -27,7 +25,7 @@ void SpinDetector::charge(Effort& effort, Nanos work) {
   update(effort);
   effort.work += work;
   debt_ += work;
-  if (debt_ > debt_max) {
+  if (debt_ > limits_.debt_max) {
     throw Spinning("spins: it keeps using the CPU while virtual time hardly passes");
   }
 }
@@ -35,7 +33,7 @@ void SpinDetector::charge(Effort& effort, Nanos work) {
 void SpinDetector::note_interruption(Effort& effort) {
   update(effort);
   ++effort.interruptions;
-  if (++interruptions_ > interruptions_max) {
+  if (++interruptions_ > limits_.interruptions_max) {
     throw Spinning("spins: a thread keeps using the CPU without a system call");
   }
 }

@@ -34,9 +34,27 @@ struct Effort {
   std::uint64_t seen_resets = 0;
 };
 
+// In CPU time. An interruption makes a test nondeterministic. A node's search can then continue in
+// real time, so its limits are low. An application's cannot, and its programs compute for longer,
+// as a page or a compiler does. But a loop that counts while it waits for another thread then
+// wastes a longer turn.
+struct SpinLimits {
+  Nanos first_turn_max = std::chrono::seconds(1);  // without an intercepted call
+  std::uint32_t interruptions_max = 30;            // Each later turn has 50 ms.
+  Nanos debt_max = std::chrono::seconds(10);       // It exceeds all those turns together.
+
+  static constexpr SpinLimits of_applications() {
+    return {.first_turn_max = std::chrono::seconds(15),
+            .interruptions_max = 100,
+            .debt_max = std::chrono::seconds(30)};
+  }
+};
+
 class SpinDetector {
  public:
-  SpinDetector();
+  explicit SpinDetector(SpinLimits limits = {});
+
+  const SpinLimits& limits() const { return limits_; }
 
   // These two throw Spinning.
   void charge(Effort& effort, Nanos work);
@@ -64,6 +82,7 @@ class SpinDetector {
   void reset();
   void reprieve();
 
+  SpinLimits limits_;
   std::timespec started_{};
   Nanos debt_{};
   Nanos reprieved_{};  // the debt that reprieve() has cancelled, and virtual time has not repaid

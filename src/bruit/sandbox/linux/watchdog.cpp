@@ -22,8 +22,7 @@ namespace {
 // never add to the user time of the thread.
 constexpr long tick_nanoseconds = 4'270'000;
 // CPU time without an intercepted call. After the first interruption the test is not repeatable
-// anyway, so shorter turns cost nothing.
-constexpr Nanos first_turn_max = std::chrono::seconds(1);
+// anyway, so turns shorter than SpinLimits::first_turn_max cost nothing.
 constexpr Nanos later_turn_max = std::chrono::milliseconds(50);
 // The kernel puts a thread to sleep briefly for its own reasons too.
 constexpr std::uint32_t first_ticks_asleep_max = 50;
@@ -161,8 +160,9 @@ Stop::Kind Watchdog::observe(Machine& machine, Thread& thread, Observation& seen
   if (seen.ticks_asleep >= (thread.blocks == 0 ? first_ticks_asleep_max : later_ticks_asleep_max)) {
     return Stop::Kind::blocked;
   }
-  const bool is_too_long = seen.computed > (interruptions_ == 0 ? first_turn_max : later_turn_max);
-  return is_too_long || should_stop() ? Stop::Kind::computing : Stop::Kind::event;
+  const Nanos turn_max =
+      interruptions_ == 0 ? machine.spin_detector.limits().first_turn_max : later_turn_max;
+  return seen.computed > turn_max || should_stop() ? Stop::Kind::computing : Stop::Kind::event;
 }
 
 // A probe happens at a real time, so the program must not notice one that finds nothing.

@@ -1,14 +1,17 @@
 #include "bruit/workbench/runs/stopped_run.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <limits>
+#include <ranges>
 #include <stdexcept>
 #include <utility>
 
 #include "bruit/basics/phrases.h"
+#include "bruit/sandbox/crash_signals.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/fault_stretches.h"
 #include "bruit/workbench/faults/has_fault.h"
@@ -200,9 +203,11 @@ class Stopper final : public CourseWatcher {
 
   std::string why_never(const Engine& engine) const {
     if (kind() == TestMoment::Kind::crash) {
-      return "the moment `crash` never comes, because no process of this test dies of SIGSEGV, "
-             "SIGBUS, SIGILL, SIGFPE or SIGABRT. For a kill by a fault, use --at fault. For an "
-             "exception, give the time of its line in the log";
+      return fmt::format(
+          "the moment `crash` never comes, because no process of this test dies of {}. For a kill "
+          "by a fault, use --at fault. For an exception, give the time of its line in the log",
+          fmt::join(std::views::transform(sandbox::crash_signals, &sandbox::CrashSignal::name),
+                    " or "));
     }
     const std::string end = load_began_ ? at_time(engine.now() - *load_began_) : "before its load";
     return fmt::format(

@@ -42,12 +42,14 @@ constexpr std::string_view absent_calls =
     "io_uring_setup io_uring_enter io_uring_register futex_waitv futex_wait futex_wake "
     "futex_requeue "
     // The kernel would write the real CPU's number into the program's memory.
-    "rseq ";
+    "rseq "
+    // Many kernels lack Landlock, so programs ask first.
+    "landlock_create_ruleset landlock_add_rule landlock_restrict_self ";
 
 constexpr std::string_view reported_calls =
     // They wait, or end a wait, in ways that the sandbox does not follow.
     "recvmmsg sendmmsg vmsplice io_setup io_destroy io_submit io_cancel io_getevents "
-    "io_pgetevents inotify_add_watch fanotify_init fanotify_mark userfaultfd pidfd_getfd "
+    "io_pgetevents fanotify_init fanotify_mark userfaultfd pidfd_getfd "
     "open_by_handle_at "
     // They share state with processes outside the test.
     "shmget shmat shmctl shmdt semget semop semtimedop semctl msgget msgsnd msgrcv msgctl "
@@ -56,8 +58,8 @@ constexpr std::string_view reported_calls =
     // They read or set the real clock, or measure the real machine.
     "adjtimex clock_adjtime settimeofday clock_settime perf_event_open syslog cachestat "
     // They change what the tracer can see or do.
-    "ptrace seccomp unshare setns chroot pivot_root landlock_create_ruleset landlock_add_rule "
-    "landlock_restrict_self lsm_set_self_attr process_madvise process_mrelease "
+    "ptrace seccomp unshare setns chroot pivot_root lsm_set_self_attr process_madvise "
+    "process_mrelease "
     // They administer the system.
     "mount umount2 open_tree open_tree_attr move_mount fsopen fsconfig fsmount fspick "
     "mount_setattr swapon swapoff reboot sethostname setdomainname iopl ioperm init_module "

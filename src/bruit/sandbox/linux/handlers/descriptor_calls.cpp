@@ -39,6 +39,7 @@ void forget_descriptors(Machine& machine, Process& process, unsigned first, unsi
   };
   std::erase_if(process.files, is_closed);
   std::erase_if(process.timer_files, is_closed);
+  std::erase_if(process.watchers, is_closed);
   std::erase_if(process.sync_errors, is_closed);
   if (first <= STDERR_FILENO && last >= STDOUT_FILENO) process.is_redirected = true;
   ++machine.changes;
@@ -71,6 +72,10 @@ Next on_copy(Machine& machine, Thread& thread) {
     auto& timers = thread.process->timer_files;
     if (const auto timer = timers.find(tracee.int_arg(0)); timer != timers.end()) {
       timers[copy] = timer->second;
+    }
+    auto& watchers = thread.process->watchers;
+    if (const auto watcher = watchers.find(tracee.int_arg(0)); watcher != watchers.end()) {
+      watchers[copy] = watcher->second;
     }
   }
   return finish(thread, copy);
@@ -134,6 +139,11 @@ Next on_ioctl(Machine& machine, Thread& thread) {
   if (machine.guest != Guest::none && (request == TIOCGPGRP || request == TIOCSPGRP)) {
     return on_job_control(machine, thread);
   }
+  // SQLite asks whether its file system is F2FS, and Chromium whether its network is wireless.
+  constexpr unsigned get_f2fs_features = 0x8004f50c;  // F2FS_IOC_GET_FEATURES
+  constexpr unsigned get_wireless_name = 0x8b1b;      // SIOCGIWESSID
+  if (request == get_f2fs_features) return finish(thread, -ENOTTY);
+  if (request == get_wireless_name) return finish(thread, -EOPNOTSUPP);
   if (request != FIONBIO) return report(machine, thread, "request " + std::to_string(request));
   forget_open_file(machine, thread);
   return Next::run;
@@ -147,6 +157,8 @@ Next on_setsockopt(Machine& machine, Thread& thread) {
   if (thread.tracee.int_arg(1) != SOL_SOCKET) return Next::run;
   if (name == SO_RCVTIMEO || name == SO_SNDTIMEO) {
     forget_open_file(machine, thread);
+  } else if (name == SO_PASSCRED) {
+    machine.passes_credentials = true;
   } else if (!std::ranges::contains(harmless, name)) {
     return report(machine, thread, name_of_option(SOL_SOCKET, name));
   }

@@ -117,7 +117,8 @@ Next on_create(Machine& machine, Thread& thread) {
     machine.neighbourhood.uses_tmp = true;
   }
   if (tracee.number() != SYS_creat) return Next::run;
-  return open_named_pipe(machine, thread).value_or(Next::run);
+  if (const std::optional<Next> next = open_named_pipe(machine, thread)) return *next;
+  return on_path<Index>(machine, thread);
 }
 
 // Nodes run in /tmp, whose entries other programs change all the time. Erlang's runtime lists its

@@ -61,6 +61,22 @@ std::optional<struct stat> status_in_proc(Machine& machine, const Thread& thread
   return status_of(machine, thread, path);
 }
 
+// A memfd is open for writing too. The access mode of an open file is fixed, so the thread opens
+// the memfd again. If it has no descriptor left for that, it keeps the first one.
+void reopen_for_reading(Machine& machine, const Thread& thread, Word descriptor, int flags) {
+  constexpr int kept_flags = O_NONBLOCK | O_APPEND | O_SYNC | O_PATH;
+  std::array<char, 48> link{};
+  ("/proc/thread-self/fd/" + std::to_string(descriptor)).copy(link.data(), link.size() - 1);
+  Injector injector = injector_for(thread);
+  const long again =
+      injector.try_call(SYS_openat, {static_cast<Word>(AT_FDCWD), lend(machine, thread, link),
+                                     static_cast<Word>(O_RDONLY | (flags & kept_flags))});
+  if (again < 0) return;
+  injector.call(SYS_dup3,
+                {static_cast<Word>(again), descriptor, static_cast<Word>(flags & O_CLOEXEC)});
+  injector.call(SYS_close, {static_cast<Word>(again)});
+}
+
 }  // namespace
 
 std::optional<Next> open_system_file(Machine& machine, Thread& thread) {
@@ -80,6 +96,7 @@ std::optional<Next> open_system_file(Machine& machine, Thread& thread) {
       {lend(machine, thread, '\0'), (open.flags & O_CLOEXEC) != 0 ? MFD_CLOEXEC : 0});
   if (descriptor < 0) return finish(thread, descriptor);
   std::ofstream(tracee.link_of(static_cast<int>(descriptor))) << *contents;
+  reopen_for_reading(machine, thread, descriptor, open.flags);
   const auto in_memory = status_of(machine, thread, {.directory = static_cast<int>(descriptor)});
   if (shown && in_memory) machine.system_files.emplace_front(id_of(*in_memory), *shown);
   if (machine.system_files.size() > remembered_system_files_max) machine.system_files.pop_back();

@@ -9,6 +9,7 @@
 #include <algorithm>
 
 #include "bruit/sandbox/linux/calls.h"
+#include "bruit/sandbox/linux/handlers/file_watches.h"
 #include "bruit/sandbox/linux/handlers/named_pipes.h"
 #include "bruit/sandbox/linux/handlers/outlook.h"
 #include "bruit/sandbox/linux/handlers/transfer.h"
@@ -193,6 +194,7 @@ Next on_read(Machine& machine, Thread& thread) {
     return await_readable(machine, thread, file.kind);
   }
   if (file.kind == FileKind::signals) return read_signals(machine, thread);
+  if (file.is_inotify) return read_file_events(machine, thread);
   if (file.kind == FileKind::outside) {
     machine.note(Incident::Kind::outside, "read from a named pipe or a device");
   }

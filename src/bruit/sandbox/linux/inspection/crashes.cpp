@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "bruit/sandbox/crash_signals.h"
 #include "bruit/sandbox/linux/platform.h"
 
 namespace bruit::sandbox {
@@ -11,7 +12,7 @@ namespace {
 // The real action for SIGSEGV belongs to the sandbox.
 bool is_fatal_signal(const Thread& thread, int signal) {
   if (signal == SIGSEGV) return thread.process->fault_action.handler == 0;
-  if (signal != SIGBUS && signal != SIGILL && signal != SIGFPE && signal != SIGABRT) return false;
+  if (!std::ranges::contains(crash_signals, signal, &CrashSignal::number)) return false;
   const Word handled = thread.tracee.proc_number("status", "SigCgt:", 16) |
                        thread.tracee.proc_number("status", "SigIgn:", 16);
   return (handled & signal_bit(signal)) == 0;
