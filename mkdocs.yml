@@ -48,6 +48,7 @@ nav:
           - workbench/races.md
           - workbench/images.md
           - workbench/writing-a-check.md
+          - workbench/browser-tests.md
           - workbench/crash-safety.md
           - workbench/servers.md
       - Searches and findings:

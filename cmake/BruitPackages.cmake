@@ -11,7 +11,7 @@ install(FILES "${reference}/_bruit" COMPONENT programs
   DESTINATION "${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions")
 # Messages name these by their paths in the source tree (src/bruit/cli/command_line.cpp).
 install(DIRECTORY challenges docs examples DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/bruit" COMPONENT programs
-  USE_SOURCE_PERMISSIONS REGEX "/(store|__pycache__|\\.pytest_cache)$" EXCLUDE)
+  USE_SOURCE_PERMISSIONS REGEX "/(store|__pycache__|\\.pytest_cache|node_modules|test-results)$" EXCLUDE)
 install(FILES README.md CHANGELOG.md DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/bruit" COMPONENT programs)
 install(FILES src/bruit/cli/package/apparmor-profile DESTINATION "${CMAKE_INSTALL_DATADIR}/bruit" COMPONENT programs)
 install(FILES LICENSE RENAME copyright DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/bruit" COMPONENT programs)

@@ -37,7 +37,7 @@ class Example:
         cls.directory = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="bruit-applications-")))
         cls.directory.chmod(0o755)  # Root runs PostgreSQL as nobody.
         shutil.copytree(EXAMPLES / cls.name, cls.directory / cls.name,
-                        ignore=shutil.ignore_patterns("store", "__pycache__", ".pytest_cache"))
+                        ignore=shutil.ignore_patterns("store", "__pycache__", ".pytest_cache", "node_modules"))
         cls.searches = {}  # by seed
 
     def bruit(self, *arguments, bug, statuses, **options):
@@ -139,6 +139,20 @@ class Jobs(Application, Bug, unittest.TestCase):
 class Lock(Application, Bug, unittest.TestCase):
     name = "lock"
     symptom = "but belongs to"
+
+
+class Notes(Application, Bug, unittest.TestCase):
+    name = "notes"
+    symptom = "a note that the page has confirmed is stored"
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        (cls.directory / "notes/node_modules").symlink_to(Path(os.environ["CORPUS_PACKAGES"], "notes/node_modules"))
+
+    def test_the_finding_replays_exactly(self):
+        self.replay(1, bug=self.bug, statuses=[1])
+        self.assertIn("Still fails, in the same run", self.output)
 
 
 class Payments(Application, Bug, unittest.TestCase):
