@@ -1,0 +1,1 @@
+../../../examples/applications/payments/init-postgresql.sh

@@ -1,0 +1,1 @@
+../../../examples/applications/notes/playwright.config.js

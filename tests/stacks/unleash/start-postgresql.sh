@@ -1,0 +1,1 @@
+../../../examples/applications/payments/start-postgresql.sh
