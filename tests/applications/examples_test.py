@@ -104,6 +104,8 @@ class Bug(Example):
 
 
 class Application(Example):
+    corrected_tests_min = CORRECTED_TESTS_MIN
+
     def test_a_second_run_is_the_same(self):
         results = self.bruit("test", "--app", "bruit.toml", "--seed", 1, "--check-repeat", bug=None, statuses=[0])
         if ASLR in results["not-repeatable-because"]:
@@ -115,9 +117,9 @@ class Application(Example):
         # The first test tells the size of the round. The second run of each test has no warm starts, and a
         # difference between the two would leave it undecided.
         round_size = self.hunt(1, 1, bug="none", statuses=[0, 2])["application"]["round_size"]
-        results = self.hunt(1, max(round_size, CORRECTED_TESTS_MIN), "--check-repeat", bug="none", statuses=[0])
+        results = self.hunt(1, max(round_size, self.corrected_tests_min), "--check-repeat", bug="none", statuses=[0])
         self.assertGreaterEqual(results["application"]["finished_rounds"], 1, self.output)
-        self.assertGreaterEqual(results["runs"], max(results["application"]["round_size"], CORRECTED_TESTS_MIN))
+        self.assertGreaterEqual(results["runs"], max(results["application"]["round_size"], self.corrected_tests_min))
         self.assertEqual(results["undecided"], 0, self.output)
 
 
@@ -144,6 +146,7 @@ class Lock(Application, Bug, unittest.TestCase):
 class Notes(Application, Bug, unittest.TestCase):
     name = "notes"
     symptom = "a note that the page has confirmed is stored"
+    corrected_tests_min = 1  # One round suffices, because each test starts a browser.
 
     @classmethod
     def setUpClass(cls):

@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "bruit/sandbox/linux/inspection/mappings.h"
+#include "bruit/text/read_number.h"
 
 namespace bruit::sandbox {
 namespace {
@@ -60,7 +61,8 @@ Word address_of_linker_state(const Tracee& tracee) {
 
 std::vector<Library> libraries_of(const ProcessEntry& process) {
   // The link is that of a live thread, which the main thread need not be.
-  const Tracee tracee(std::stoi(std::filesystem::path(process.link).parent_path().filename()));
+  const std::string thread = std::filesystem::path(process.link).parent_path().filename();
+  const Tracee tracee(read_number<pid_t>(thread).value_or(process.real_id));
   const std::vector<ProcessMapping> mappings = readable_mappings_of(tracee);
   std::vector<Library> libraries;
   Word address = tracee.get<LinkerState>(address_of_linker_state(tracee)).first_library;
