@@ -6,6 +6,7 @@ set -eu
 until psql -h "$BRUIT_ADDRESS" -U postgres -c ''; do sleep 1; done
 node --input-type=module -e '
   import { migrateDb } from "./node_modules/unleash-server/dist/migrator.js";
-  await migrateDb({ db: { driver: "postgres", host: process.env.BRUIT_ADDRESS, user: "postgres", database: "postgres" } });'
+  const db = { driver: "postgres", host: process.env.BRUIT_ADDRESS, user: "postgres", database: "postgres" };
+  await migrateDb({ db });'
 kill -INT $!
 wait
