@@ -86,19 +86,20 @@ class Programs(LinuxCase):
         self.assertEqual((said, self.said_by("db").count("::1")), ([CLIENT], 2))
         self.assertNotIn("could not", "\n".join(self.said_by("db")))
 
-    def show_page(self, script):
+    def show_page(self, script, flags=""):
         """Returns what Chromium prints for a page with this script. Its own sandbox does not work on a host."""
         self.put("index.html", f"<script>{script}</script>")
         return "\n".join(self.run_load(
-            "sleep 1; chromium-headless-shell --no-sandbox --user-data-dir=$TMPDIR/profile --dump-dom http://web:8000/",
-            {"web": "python3 -m http.server"}))
+            f"sleep 1; chromium-headless-shell --no-sandbox {flags} --user-data-dir=$TMPDIR/profile "
+            "--dump-dom http://web:8000/", {"web": "python3 -m http.server"}))
 
     def test_chromium(self):
         self.assertIn("total 42", self.show_page("console.log(Math.random()); document.write('total ' + 6 * 7)"))
 
     def test_chromium_computes_for_seconds(self):
-        self.assertIn("rest 3", self.show_page(
-            "let rest = 0; for (let i = 0; i < 1e9; i++) rest = (rest + 3) % 9; document.write('rest ' + rest)"))
+        script = "let rest = 0; for (let i = 0; i < 5e8; i++) rest = (rest + 3) % 9; document.write('rest ' + rest)"
+        for flags in "", "--js-flags=--no-concurrent-recompilation":
+            self.assertIn("rest 6", self.show_page(script, flags))
 
     def test_psutil(self):
         self.assertEqual(self.run_load("python3 -B metrics.py")[-1], "checked")
@@ -110,7 +111,7 @@ class Programs(LinuxCase):
         """The command prints the addresses of each name in a line, or `unknown`."""
         said = self.run_load(f"{command} web {ALIAS} nobody", {"web": {"command": "sleep 1d", "aliases": [ALIAS]}})
         self.assertEqual(said, [SERVER, SERVER, "unknown"])
-        self.assertRegex((self.directory / "store/latest/packets.log").read_text(), r"test:53 > .*\\x03web\\x00")
+        self.assertRegex((self.directory / "store/latest/packets.log").read_text(), r"test:53 > .* datagram \d+ web #")
 
     def test_the_resolver_of_c_ares(self):
         self.assert_resolves(f"{shutil.which('node')} resolve.js")

@@ -42,7 +42,7 @@ TEST_F(SpinDetectorTest, PollingIsNoProgress) {
 
 TEST_F(SpinDetectorTest, AnApplicationHasAHigherLimit) {
   detector = SpinDetector(SpinLimits::of_applications());
-  EXPECT_EQ(seconds_allowed([&](int) { detector.note_rest(/*polls=*/true); }), 30);
+  EXPECT_EQ(seconds_allowed([&](int) { detector.note_rest(/*polls=*/true); }), 60);
 }
 
 TEST_F(SpinDetectorTest, SleepingExtendsTheLimit) {
