@@ -6,6 +6,7 @@ from linux_case import LinuxCase
 from project_case import NOBODY
 
 UNEMULATED = "which virtual time does not emulate"
+SIBLING = "threading.Thread(target=threading.Event().wait, daemon=True).start()"
 
 
 class Needs(LinuxCase):
@@ -52,11 +53,24 @@ class OrdinaryNeeds(Needs):
 
 
 class Computing(LinuxCase):
-    def test_a_step_computes_for_seconds_without_a_call(self):
-        # The loop is calibrated outside, where the clock of CPU time is real.
+    def steps_in(self, seconds):
+        """The loop is calibrated outside, where the clock of CPU time is real."""
         calibration = "import time; start = time.process_time(); sum(range(10**7)); print(time.process_time() - start)"
-        seconds = float(subprocess.check_output([sys.executable, "-S", "-c", calibration]))
-        count = int(10**7 * 4 / seconds)
-        self.write(load=self.script(f"print(sum(range({count})))"))
-        self.assertEqual(self.run_application().obstacles, [])
+        return int(10**7 * seconds / float(subprocess.check_output([sys.executable, "-S", "-c", calibration])))
+
+    def obstacles_of(self, prelude, seconds):
+        count = self.steps_in(seconds)
+        self.write(load=self.script(f"import mmap, threading\n{prelude}\nprint(sum(range({count})))"))
+        run = self.run_application()
         self.assertEqual(self.said_by("test"), [str(count * (count - 1) // 2)])
+        return run.obstacles
+
+    def test_a_single_thread_is_not_interrupted(self):
+        self.assertEqual(self.obstacles_of("", 2), [])
+
+    def test_a_runtime_that_generates_code_is_not_interrupted(self):
+        code = "code = mmap.mmap(-1, 1 << 20, mmap.MAP_PRIVATE, mmap.PROT_READ | mmap.PROT_EXEC)"
+        self.assertEqual(self.obstacles_of(f"{SIBLING}\n{code}", 2), [])
+
+    def test_any_other_thread_is_interrupted_but_does_not_spin(self):
+        self.assertEqual(self.obstacles_of(SIBLING, 4), ["test had to be interrupted while computing or spinning"])

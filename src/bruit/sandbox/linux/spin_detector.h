@@ -36,17 +36,16 @@ struct Effort {
 
 // In CPU time. An interruption makes a test nondeterministic. A node's search can then continue in
 // real time, so its limits are low. An application's cannot, and its programs compute for longer,
-// as a page or a compiler does. A loop in JavaScript even takes five times its usual time, because
-// the thread that would optimise it gets no turn. The price is that a loop that counts while it
-// waits for another thread wastes the longer turn.
+// as a page or a compiler does.
 struct SpinLimits {
-  Nanos first_turn_max = std::chrono::seconds(1);  // without an intercepted call
-  std::uint32_t interruptions_max = 30;            // Each later turn has 50 ms.
-  Nanos debt_max = std::chrono::seconds(10);       // It exceeds all those turns together.
+  // without an intercepted call, for the threads that watchdog.cpp allows a long turn
+  Nanos long_turn_max = std::chrono::seconds(1);
+  std::uint32_t interruptions_max = 30;       // Each later turn has 50 ms.
+  Nanos debt_max = std::chrono::seconds(10);  // It exceeds all those turns together.
 
   static constexpr SpinLimits of_applications() {
-    return {.first_turn_max = std::chrono::seconds(30),
-            .interruptions_max = 100,
+    return {.long_turn_max = std::chrono::seconds(30),
+            .interruptions_max = 400,
             .debt_max = std::chrono::seconds(60)};
   }
 };

@@ -10,6 +10,8 @@
 #include <ctime>
 #include <utility>
 
+#include "bruit/sandbox/linux/inspection/crashes.h"
+#include "bruit/sandbox/linux/inspection/mappings.h"
 #include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/processor/spins.h"
 #include "bruit/sandbox/linux/processor/vdso.h"
@@ -22,7 +24,8 @@ namespace {
 // never add to the user time of the thread.
 constexpr long tick_nanoseconds = 4'270'000;
 // CPU time without an intercepted call. After the first interruption the test is not repeatable
-// anyway, so turns shorter than SpinLimits::first_turn_max cost nothing.
+// anyway, so shorter turns cost nothing.
+constexpr Nanos first_turn_max = std::chrono::seconds(1);
 constexpr Nanos later_turn_max = std::chrono::milliseconds(50);
 // The kernel puts a thread to sleep briefly for its own reasons too.
 constexpr std::uint32_t first_ticks_asleep_max = 50;
@@ -72,6 +75,23 @@ bool is_ending(const Machine& machine, const Thread& running) {
          ::waitid(P_PID, static_cast<id_t>(sibling->tracee.tid()), &info,
                   WEXITED | WSTOPPED | WNOHANG | WNOWAIT | __WALL) == 0 &&
          info.si_pid != 0;
+}
+
+bool is_generated_code(const ProcessMapping& mapping) {
+  constexpr Word size_min = 256 * 1024;  // The callbacks of libffi need less.
+  return mapping.mode.contains('x') && !mapping.path.starts_with('/') &&
+         mapping.end - mapping.begin >= size_min;
+}
+
+// A thread that seems to compute may be waiting for a sibling, as Python's threads do in a loop on
+// a flag. Only an interruption ends that wait, so it must come early. A long turn is for a thread
+// without siblings, and for a runtime that generates code. Its loops take about five times their
+// usual time, because the sibling that would optimise them gets no turn.
+Nanos turn_max_of(const Machine& machine, const Thread& thread) {
+  const bool may_be_long =
+      live_threads_of(machine, thread.process->pid).size() == 1 ||
+      std::ranges::any_of(readable_mappings_of(thread.tracee), is_generated_code);
+  return may_be_long ? machine.spin_detector.limits().long_turn_max : first_turn_max;
 }
 
 // A long write continues at once, without a tick for each pipeful. Returns whether it goes on.
@@ -160,8 +180,10 @@ Stop::Kind Watchdog::observe(Machine& machine, Thread& thread, Observation& seen
   if (seen.ticks_asleep >= (thread.blocks == 0 ? first_ticks_asleep_max : later_ticks_asleep_max)) {
     return Stop::Kind::blocked;
   }
+  if (seen.computed > first_turn_max && !seen.turn_max)
+    seen.turn_max = turn_max_of(machine, thread);
   const Nanos turn_max =
-      interruptions_ == 0 ? machine.spin_detector.limits().first_turn_max : later_turn_max;
+      interruptions_ == 0 ? seen.turn_max.value_or(first_turn_max) : later_turn_max;
   return seen.computed > turn_max || should_stop() ? Stop::Kind::computing : Stop::Kind::event;
 }
 

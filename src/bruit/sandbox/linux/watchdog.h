@@ -49,6 +49,7 @@ class Watchdog {
     Nanos user_time{};             // of the process
     std::uint32_t user_ticks = 0;  // in which that time grew
     bool is_probe_due = false;
+    std::optional<Nanos> turn_max{};  // once `computed` has exceeded the usual limit
   };
 
   // Returns false if a tick comes first.

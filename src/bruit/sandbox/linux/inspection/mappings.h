@@ -1,4 +1,4 @@
-// The memory mappings of a stopped process.
+// The memory mappings of a process.
 #pragma once
 
 #include <string>
