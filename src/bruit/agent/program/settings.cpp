@@ -176,7 +176,8 @@ constexpr auto settings = std::to_array<Setting>({
     {"restart-window", "Clients", "DURATION", "",
      "For this long after a start, begin a client's first subscriptions with the messages and "
      "keyspace events that the restart has held up (default: 60s, but only for as many "
-     "subscriptions as the restart has ended, and not for XREAD)",
+     "subscriptions as the restart has ended, and not for XREAD. After a crash, a channel without "
+     "recorded subscriptions resumes once, and the last second or two may repeat)",
      set_restart_window},
     {"refuse-flush", "Clients", "", "", "Refuse FLUSHDB and FLUSHALL, which empty every agent",
      [](Config& config, Text text) { config.refuses_flushes = switch_value(text); }},

@@ -64,7 +64,7 @@ std::string evidence_of_outage(const ApplicationFindings& verdict) {
         wait, host);
   }
   const std::string remedy =
-      fmt::format("If {} may forget that, give it volatile = true in the file.",
+      fmt::format("If {} may forget that, add volatile = true to its table in bruit.toml.",
                   verdict.application.hosts[index].service);
   if (outage->cause == Cause::early_reply) {
     return fmt::format(
@@ -108,8 +108,8 @@ void judge_hidden_outage(ApplicationFindings& verdict) {
   };
   const std::string& service = verdict.application.hosts[fault->host].service;
   const std::string choice = fmt::format(
-      "If that state must survive a restart, store it. If {0} may forget it, give {0} volatile = "
-      "true in the file.",
+      "If that state must survive a restart, store it. If {} may forget it, add volatile = true to "
+      "its table in bruit.toml.",
       service);
   const auto wait = std::chrono::round<std::chrono::seconds>(outage->long_wait).count();
   switch (outage->cause) {
