@@ -57,7 +57,7 @@ class Volumes(ImageCase):
         self.assertEqual(self.said_by("s"), ["file, gone, index", "ok", "ok", "ok", "old", "deep, file, old, second",
                                              "file, index, second"])
         changed = (self.directory / "store/latest/node-folders/s.written/changed.txt").read_text()
-        self.assertEqual(changed.split(), ["/data/gone", "/data/gone/file"])
+        self.assertEqual(changed.split(), ["/data/gone", "/data/gone/file", "/data/second"])
 
     def test_a_large_volume_is_not_copied(self) -> None:
         self.make_image(probe(), dict.fromkeys((f"data/many/{number}" for number in range(2001)), ""))
