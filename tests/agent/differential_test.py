@@ -43,7 +43,8 @@ GRAMMAR: dict[str, list[str]] = {
     "XREVRANGE <stream> <bound> <bound> ...": ["COUNT <count>"], "XREVRANGE <stream> <bound> -": [],
     "XREAD ... STREAMS <stream> <id>": ["COUNT <count>", "BLOCK 1"], "XREAD STREAMS <stream> <stream> <id> $": [],
     "PUBLISH <channel> <value>": [], "SPUBLISH <channel> <value>": [], "PUBSUB NUMSUB <channel> <channel>": [],
-    "PUBSUB SHARDNUMSUB <channel>": [], "SELECT <database>": [], "PING": [], "ECHO <value>": [], "WAIT 0 <count>": []}
+    "PUBSUB SHARDNUMSUB <channel>": [], "SELECT <database>": [], "PING": [], "ECHO <value>": [], "WAIT 0 <count>": [],
+    "UNWATCH": []}
 SUBSCRIPTIONS = [f"{verb} <{kind}> <{kind}>" for prefix, kind in (("", "channel"), ("S", "channel"), ("P", "pattern"))
                  for verb in (prefix + "SUBSCRIBE", prefix + "UNSUBSCRIBE")]
 

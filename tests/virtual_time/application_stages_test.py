@@ -90,12 +90,13 @@ class Again(StageCase):
 class Summary(StageCase):
     def test_a_clean_search_names_its_stages_and_the_other_kinds(self):
         self.write_store("synced")
-        said = self.hunt("--tests", 16).said
+        said = self.hunt("--tests", 18).said
         self.assertRegex(said, r"The load failed in \d+ tests, as it may under faults.*\n  \d+ times?: ")
         self.assertRegex(said,
                          r"ended within its first round.*\nFinished: the races \(\d tests\).*\n"
                          r"Not finished: the long outages \(\d of \d\), the targeted faults \(\d of \d+\).* and the "
-                         r"second faults \(0 of up to \d+\)\.\n.*\nNot selected \(see --kinds\): loss, .*power-cut")
+                         r"second faults \(0 of up to \d+\)\.\nNo request was sent twice.*\nNo outage came between.*\n"
+                         r"Not selected \(see --kinds\): loss, .*power-cut")
 
     def test_the_summary_says_so_if_it_counts_a_test_twice(self):
         (self.directory / "bruit.toml").write_text('load = "cd $BRUIT_DIR; echo a > f; sync f"\ncheck = "true"\n')
