@@ -125,7 +125,8 @@ class SecondAttempts(ApplicationCase):
     def test_a_reset_does_not_overtake_the_reply_of_a_server_that_ignores_the_end_of_a_request(self):
         (self.directory / "pool.py").write_text(POOL)
         ask = 'exec 3<> /dev/tcp/api/80; printf "GET / HTTP/1.0\\r\\n" >&3; printf "\\r\\n" >&3; read -r line <&3'
-        self.write({"api": f"exec {PYTHON} pool.py {'200 ' * 100}"}, load=f"for _ in $(seq 100); do bash -c '{ask}'; done")
+        self.write({"api": f"exec {PYTHON} pool.py {'200 ' * 100}"},
+                   load=f"for _ in $(seq 100); do bash -c '{ask}'; done")
         self.run_application()
 
 

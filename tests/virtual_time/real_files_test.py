@@ -315,7 +315,8 @@ class Handover(RealCase):
     def test_reading_what_the_other_side_has_changed_ends_the_test(self):
         for change, use in (("echo 1 > conf/new", "cat conf/new"), ("echo 1 >> conf/old", "cat conf/old"),
                             ("rm conf/old", "cat conf/old"), ("echo : > target/api", "target/api"),
-                            ("echo 1 > conf/new", "cat <> conf/new"), ("echo 1 > conf/new", "rm -f conf/new; cat conf/new"),
+                            ("echo 1 > conf/new", "cat <> conf/new"),
+                            ("echo 1 > conf/new", "rm -f conf/new; cat conf/new"),
                             ("echo 1 >> conf/old", "echo 2 >> conf/old; cat conf/old"),
                             ("echo 1 >> conf/old", "mv conf/old conf/moved; cat conf/moved")):
             for is_service_first, event in ((True, r"A step used (conf|target)/\S+ after the service s had changed"),
@@ -330,10 +331,12 @@ class Handover(RealCase):
                                                     is_service_first, status=2)["unshared-file"])
 
     def test_a_host_may_read_its_own_file_until_the_other_side_gives_it_other_contents(self):
-        for own, other, status in ((": >", "echo error >>", 2), ("echo 1 >", "echo 2 >", 2), ("echo 1 >", "echo 1 >", 0)):
+        for own, other, status in ((": >", "echo error >>", 2), ("echo 1 >", "echo 2 >", 2),
+                                   ("echo 1 >", "echo 1 >", 0)):
             for is_service_first in True, False:
                 with self.subTest(own=own, other=other, is_service_first=is_service_first):
-                    self.run_with(f"{own} conf/new; sleep 4; cat conf/new", f"{other} conf/new", is_service_first, status)
+                    self.run_with(f"{own} conf/new; sleep 4; cat conf/new", f"{other} conf/new", is_service_first,
+                                  status)
         self.run_with("echo 1 > conf/new", "echo 2 > conf/new; cat conf/new", is_service_first=True)
 
     def test_a_listing_counts_only_for_a_service(self):
@@ -358,13 +361,15 @@ class Handover(RealCase):
     def test_a_check_does_not_query_an_old_database(self):
         with contextlib.closing(sqlite3.connect(self.directory / "conf/shop.db")) as database:
             database.execute("create table charges (item)")
-        sql = self.script("import sqlite3, sys\nsqlite3.connect('conf/shop.db', isolation_level=None).execute(sys.argv[1])")
+        sql = self.script("import sqlite3, sys\n"
+                          "sqlite3.connect('conf/shop.db', isolation_level=None).execute(sys.argv[1])")
         self.assertIn("conf/shop.db", self.run_with(f"{sql} 'insert into charges values (1)'",
                                                     f"{sql} 'select * from charges'", True, status=2)["unshared-file"])
 
     def test_a_service_keeps_the_program_that_it_has_built_or_prepared(self):
         build = "echo : > target/api"
-        for service in ({"command": f"[ -e $BRUIT_DIR/built ] || {build}; touch $BRUIT_DIR/built; target/api; sleep 1d"},
+        for service in ({"command": f"[ -e $BRUIT_DIR/built ] || {build}; touch $BRUIT_DIR/built; "
+                                    "target/api; sleep 1d"},
                         {"prepare": build, "command": "target/api; sleep 1d"}):
             self.write_file(load=f"{build}; target/api", services={"s": service})
             self.run_test(*self.faults("1s kill s", "2s restart s"))

@@ -181,26 +181,28 @@ std::string ServiceFiles::describe_cold_image(std::uint32_t host,
       "python3 -c \"import compileall; compileall.compile_path(maxlevels=9, quiet=2)\"");
 }
 
+std::string ServiceFiles::describe_cold_host(std::uint32_t host,
+                                             const sandbox::Tracer& tracer) const {
+  if (application_.hosts[host].image) return describe_cold_image(host, tracer);
+  if (!application_.hosts[host].prepare.empty()) return {};  // It may have filled the caches.
+  std::vector<std::string> names;
+  for (const sandbox::WrittenFile& file : tracer.written_files(host)) {
+    if (file.is_cache && file.is_new) names.push_back(file.name);
+  }
+  const bool has_written = names.size() >= cold_cache_files_min;
+  if (!has_written) names = tracer.uncompiled_modules(host);
+  if (names.size() < cold_cache_files_min) return {};
+  return fmt::format(
+      "{} {} {} {}, such as {}. Private files are discarded, so every test repeats that work. To "
+      "save the time, run {} once outside bruit.",
+      host == step_host ? "The steps" : application_.hosts[host].service,
+      has_written ? "wrote" : "compiled", names.size(), has_written ? "cache files" : "modules",
+      excerpt(names.front()), host == step_host ? "their build" : "the program");
+}
+
 std::string ServiceFiles::describe_cold_caches(const sandbox::Tracer& tracer) const {
   for (std::uint32_t host = 0; host < application_.hosts.size(); ++host) {
-    if (application_.hosts[host].image) {
-      if (std::string text = describe_cold_image(host, tracer); !text.empty()) return text;
-      continue;
-    }
-    if (!application_.hosts[host].prepare.empty()) continue;  // It may have filled the caches.
-    std::vector<std::string> names;
-    for (const sandbox::WrittenFile& file : tracer.written_files(host)) {
-      if (file.is_cache && file.is_new) names.push_back(file.name);
-    }
-    const bool has_written = names.size() >= cold_cache_files_min;
-    if (!has_written) names = tracer.uncompiled_modules(host);
-    if (names.size() < cold_cache_files_min) continue;
-    return fmt::format(
-        "{} {} {} {}, such as {}. Private files are discarded, so every test repeats that work. To "
-        "save the time, run {} once outside bruit.",
-        host == step_host ? "The steps" : application_.hosts[host].service,
-        has_written ? "wrote" : "compiled", names.size(), has_written ? "cache files" : "modules",
-        excerpt(names.front()), host == step_host ? "their build" : "the program");
+    if (std::string text = describe_cold_host(host, tracer); !text.empty()) return text;
   }
   return {};
 }
