@@ -94,7 +94,8 @@ class Programs(LinuxCase):
             "--dump-dom http://web:8000/", {"web": "python3 -m http.server"}))
 
     def test_chromium(self):
-        self.assertIn("total 42", self.show_page("console.log(Math.random()); document.write('total ' + 6 * 7)"))
+        script = "document.write(Math.random(), crypto.getRandomValues(new Uint32Array(1)), ' total ' + 6 * 7)"
+        self.assertIn("total 42", self.show_page(script))
 
     def test_chromium_computes_for_seconds(self):
         script = "let rest = 0; for (let i = 0; i < 5e8; i++) rest = (rest + 3) % 9; document.write('rest ' + rest)"

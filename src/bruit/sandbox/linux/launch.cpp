@@ -66,12 +66,15 @@ struct ChildSetup {
 
 // The JVM locks a file that is named after its process id, and prints a warning to stdout if that
 // fails. Tests with the same seed have the same ids. .NET would wait for a debugger on a named
-// pipe.
+// pipe. BoringSSL, as in Chromium, would mix rdrand into its random bytes, so it is told that the
+// processor has neither that instruction nor rdseed.
 std::vector<std::string> child_environment(bool inherits) {
   constexpr std::string_view java_options = "JAVA_TOOL_OPTIONS=";
   std::vector<std::string> variables;
-  if (!inherits || std::getenv("DOTNET_EnableDiagnostics") == nullptr) {
-    variables.emplace_back("DOTNET_EnableDiagnostics=0");
+  for (const auto& [name, value] :
+       {std::pair<const char*, const char*>{"DOTNET_EnableDiagnostics", "=0"},
+        {"OPENSSL_ia32cap", "=~0x4000000000000000:~0x40000"}}) {
+    if (!inherits || std::getenv(name) == nullptr) variables.push_back(std::string(name) + value);
   }
   std::string java(java_options);
   for (char** variable = environ; inherits && *variable != nullptr; ++variable) {
