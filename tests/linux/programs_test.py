@@ -98,9 +98,10 @@ class Programs(LinuxCase):
         self.assertIn("total 42", self.show_page(script))
 
     def test_chromium_computes_for_seconds(self):
-        script = "let rest = 0; for (let i = 0; i < 5e8; i++) rest = (rest + 3) % 9; document.write('rest ' + rest)"
-        for flags in "", "--js-flags=--no-concurrent-recompilation":
-            self.assertIn("rest 6", self.show_page(script, flags))
+        """Without the flag, the loop is never optimised, and 5e8 rounds take a slow processor the whole long turn."""
+        for flags, rounds in ("", "2e8"), ("--js-flags=--no-concurrent-recompilation", "5e8"):
+            script = f"let rest = 0; for (let i = 0; i < {rounds}; i++) rest = (rest + 3) % 9; document.write(rest)"
+            self.assertIn("<body>6</body>", self.show_page(script, flags))
 
     def test_psutil(self):
         self.assertEqual(self.run_load("python3 -B metrics.py")[-1], "checked")
