@@ -82,7 +82,7 @@ class Layers(ArchiveCase):
     def test_a_link_of_the_image_leads_no_mount_to_the_machine(self):
         outside = self.put("outside/file", "real").parent
         self.put("conf", "mounted")
-        self.save_layers(dict.fromkeys(["data", "etc", "run", "dev", "work"], f"-> {outside}"), WorkingDir="/work/x")
+        self.save_layers(dict.fromkeys(["data", "etc", "run", "dev", "srv"], f"-> {outside}"), WorkingDir="/srv/x")
         self.write({"s": {"image": "./image.tar", "volumes": ["./conf:/data/file", "/data/new"]}})
         self.run_application()
         self.assertEqual((os.listdir(outside), (outside / "file").read_text()), (["file"], "real"))

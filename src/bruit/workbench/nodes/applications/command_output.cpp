@@ -35,7 +35,7 @@ bool names_line_of_recipe(std::string_view line) {
          (line.starts_with("error: ") && line.contains("` failed on line "));
 }
 
-// "at main (file:///work/check.mjs:3:8)" gives "check.mjs:3:8)". It is empty for any other line,
+// "at main (file:///app/check.mjs:3:8)" gives "check.mjs:3:8)". It is empty for any other line,
 // and for a frame of Node.js itself or of a library.
 std::string_view place_in_frame(std::string_view line) {
   const bool is_own =
