@@ -77,8 +77,16 @@ class NoFalseAlarm(RoundCase, unittest.TestCase):
 
     def test_in_correct_apis_that_could_be_misjudged(self):
         self.use(CORPUS.parent / "correct")
-        for name, words in [("conflicts", "Nothing found"), ("cookie", "needs the first reply"),
+        for name, words in [("conflicts", "Nothing found"), ("cookie", "Nothing found"),
                             ("deadline", "had status 503"), ("single-load", "The load cannot be repeated")]:
             with self.subTest(name):
                 self.clean_round(name)
                 self.assertIn(words, self.output)
+
+    def test_in_apis_that_shed_load_wait_or_get_emptied(self):
+        self.use(CORPUS.parent / "correct")
+        for name in "shedding", "waiting", "emptying":
+            with self.subTest(name):
+                warnings = self.clean_round(name)["warnings"]
+                # nginx resolves the name of its upstream only at its start.
+                self.assertEqual(set(warnings) - {"idle-connection"}, {"stale-address"} if name == "shedding" else set())

@@ -94,17 +94,18 @@ TEST(SearchSummary, AddsUpToItsRuns) {
   EXPECT_THAT(describe_tests_by_fault(summary), HasSubstr("so the kinds cover 7 tests."));
 }
 
-TEST(PaceOfRound, NeedsSomeRunsAndBlamesOnlyALongLoad) {
+TEST(PaceOfRound, FollowsTheBaselineRunAndBlamesOnlyALongLoad) {
   workbench::HuntProgress progress;
   progress.rounds.size = 110;
   progress.rounds.load_length = std::chrono::milliseconds(38);
   progress.runs = 1;
-  EXPECT_EQ(describe_pace_of_round(progress, true, 25), " of 110");
+  EXPECT_EQ(describe_pace_of_round(progress, true, 0.2), " of 110, about 25 s left");
+  EXPECT_EQ(describe_pace_of_round(progress, false, 6), " (a round has 110, about 11 min)");
   progress.runs = 10;
-  EXPECT_EQ(describe_pace_of_round(progress, true, 240), " of 110, about 40 min left");
+  EXPECT_EQ(describe_pace_of_round(progress, true, 24), " of 110, about 40 min left");
   progress.rounds.load_length = std::chrono::minutes(1);
-  EXPECT_THAT(describe_pace_of_round(progress, true, 240), HasSubstr("shorter load"));
-  EXPECT_THAT(describe_pace_of_round(progress, true, 6), Not(HasSubstr("shorter load")));
+  EXPECT_THAT(describe_pace_of_round(progress, true, 24), HasSubstr("shorter load"));
+  EXPECT_THAT(describe_pace_of_round(progress, true, 0.6), Not(HasSubstr("shorter load")));
 }
 
 }  // namespace

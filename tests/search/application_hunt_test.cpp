@@ -86,6 +86,9 @@ class ApplicationHunt : public testing::Test {
           (strike != nullptr && step_of(*strike).kind == FaultKind::race)) {
         record.seen.segments.race = {seen.segments.requests.front()};
       }
+      if (strike != nullptr && strike->has_many_copies()) {
+        record.seen.segments.burst = {seen.segments.requests.front()};
+      }
       if (const std::string message = bug(test); !message.empty()) {
         record.verdict.findings = {
             {.kind = kind, .severity = Severity::violation, .text = {message}, .message = message}};
@@ -99,7 +102,8 @@ class ApplicationHunt : public testing::Test {
                  .sockets = true,
                  .has_real_threads = false,
                  .has_directories = true,
-                 .application = std::make_shared<const Application>(application)},
+                 .application = std::make_shared<const Application>(application),
+                 .shard = shard},
                 limits, jobs);
   }
 
@@ -130,6 +134,7 @@ class ApplicationHunt : public testing::Test {
   std::string kind = "check-failed";
   std::function<void(const HuntCase&, TestRecord&)> amend;
   std::size_t places = 1;
+  Shard shard;
   std::vector<HuntCase> tests;
 };
 
@@ -144,9 +149,76 @@ TEST_F(ApplicationHunt, EachServiceHasAnOutageFirstAndThenTheStagesTakeTurns) {
   EXPECT_EQ(all.front(), "kill middle db");
   EXPECT_THAT(std::vector(all.begin(), all.begin() + 4), Contains("kill middle api"));
   std::set<SearchStage> early;
-  for (std::size_t i = 0; i < 13; ++i) early.insert(tests.at(i).stage);
+  for (std::size_t i = 0; i < 18; ++i) early.insert(tests.at(i).stage);
   EXPECT_THAT(early, ElementsAre(SearchStage::pilot, SearchStage::opening, SearchStage::races,
                                  SearchStage::aimed, SearchStage::setup));
+}
+
+TEST_F(ApplicationHunt, TheFirstPassHasEachKindOnceOnEachService) {
+  kinds.append_range(std::vector{FaultKind::stop, FaultKind::burst, FaultKind::between});
+  search([](const HuntCase&) { return ""; });
+  std::set<std::pair<FaultKind, std::string>> struck;
+  bool has_repeated = false;
+  for (const HuntCase& test : tests) {
+    if (test.aims.empty() || test.aims.back().site.service == all_services) continue;
+    const bool is_new = struck.emplace(test.aims.back().kind, test.aims.back().site.service).second;
+    EXPECT_FALSE(is_new && has_repeated) << row_of(test.aims.back().kind).name;
+    has_repeated = has_repeated || !is_new;
+  }
+  EXPECT_EQ(struck.size(), 13);
+}
+
+TEST_F(ApplicationHunt, AServiceGetsOnlyTheKindsThatItsFileLists) {
+  application.hosts[db].faults = {FaultKind::partition};
+  EXPECT_THAT(aims(), testing::IsSupersetOf({"partition isolate db", "kill middle api"}));
+  EXPECT_TRUE(std::ranges::none_of(tests, [](const HuntCase& test) { return kills(test, db); }));
+  application.hosts[db].faults->clear();
+  EXPECT_THAT(aims(), Contains("race request api test>api POST order while api>db COMMIT"));
+  for (const HuntCase& test : tests) {
+    EXPECT_THAT(schedule_of(test), Not(testing::ContainsRegex("(cut|late|kill) [^\n]*db")));
+  }
+}
+
+TEST_F(ApplicationHunt, ShardsDivideTheAimsOfARound) {
+  const auto named_aims = [&] {
+    std::vector<std::string> all = aims();
+    std::erase_if(
+        all, [](const std::string& aim) { return aim.contains(" gap ") || aim.contains(" end "); });
+    return all;
+  };
+  const std::vector<std::string> whole = named_aims();
+  std::vector<std::string> parts;
+  for (shard = {0, 4}; shard.index < shard.count; ++shard.index) {
+    parts.append_range(named_aims());
+    EXPECT_FALSE(search([](const HuntCase&) { return ""; }).is_inconclusive());
+  }
+  EXPECT_THAT(parts, testing::UnorderedElementsAreArray(whole));
+}
+
+TEST_F(ApplicationHunt, OnlyAServiceThatAnotherCallsHasErrorsAProxyAndAMove) {
+  kinds = {FaultKind::kill, FaultKind::refuse, FaultKind::new_address};
+  seen.packets.at(0).can_be_refused = seen.packets.at(1).can_be_refused = true;
+  seen.packets.push_back({.from = api, .to = db, .kind = PacketRecord::Kind::connect});
+  seen.packets.push_back({.from = step_host, .to = api, .kind = PacketRecord::Kind::connect});
+  const std::vector<std::string> all = aims();
+  EXPECT_THAT(std::vector(all.begin(), all.begin() + 6),
+              testing::IsSupersetOf({"refuse errors db", "kill proxy db", "new-address move db"}));
+  EXPECT_THAT(all, Not(Contains(testing::ContainsRegex("(errors|proxy|move) api"))));
+}
+
+TEST_F(ApplicationHunt, ABurstCountsOnlyIfItsCopiesPassInTurnAndShrinksToTheFewest) {
+  kinds = {FaultKind::burst};
+  const auto search_with = [&](const char* in_turn) {
+    return search([=](const HuntCase& test) {
+      const auto* const burst = find_fault<StrikeSegment>(test.scenario);
+      if (burst == nullptr || burst->copies < 7) return "";
+      return burst->action == Action::in_turn ? in_turn : "the pool is empty";
+    });
+  };
+  EXPECT_EQ(find_fault<StrikeSegment>(search_with("").find.value().test.scenario)->copies, 7);
+  const HuntResult excused = search_with("too many orders");
+  EXPECT_FALSE(excused.find);
+  EXPECT_THAT(note_of(excused), HasSubstr("in turn"));
 }
 
 TEST_F(ApplicationHunt, ARoundRunsWhatItHasPlannedHoweverManyTestsRunAtOnce) {
@@ -424,9 +496,19 @@ std::ptrdiff_t count_in(const HuntCase& test) {
 TEST_F(ApplicationHunt, ALeakIsFoundByASeriesOfOutagesAndShrinksToTheFewest) {
   kinds = {FaultKind::kill};
   const HuntResult result = search([](const HuntCase& test) {
-    return kills(test, db) && count_in<RunLoad>(test) >= 7 ? "the pool is empty" : "";
+    return kills(test, db) && count_in<RunLoad>(test) >= 6 ? "the pool is empty" : "";
   });
   EXPECT_EQ(count_in<Kill>(result.find.value().test), 7);
+}
+
+TEST_F(ApplicationHunt, ALeakOnErrorsShrinksToTheFewestLoads) {
+  kinds = {FaultKind::refuse};
+  seen.packets.at(1).can_be_refused = true;
+  const HuntResult result = search([](const HuntCase& test) {
+    return has<RefuseRequests>(test) && count_in<RunLoad>(test) >= 4 ? "the pool is empty" : "";
+  });
+  EXPECT_EQ(count_in<RunLoad>(result.find.value().test), 4);
+  EXPECT_EQ(count_in<RefuseRequests>(result.find->test), 2);
 }
 
 TEST_F(ApplicationHunt, ALoadThatCannotBeRepeatedRunsOnceInASeries) {

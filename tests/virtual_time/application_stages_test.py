@@ -60,7 +60,7 @@ class Setup(StageCase):
         self.write({"store": f"{migrate.replace('mkdir', 'mkdir -p')}; {SMALL} store"}, **steps)
         self.bruit("replay", results["finding"], "--tests", 6)
         self.write({"store": f"{migrate}; {SMALL} store"}, setup_faults=False, **steps)
-        self.assertIn("No test was planned for the faults during setup", self.hunt("--kinds", "kill").said)
+        self.assertEqual(self.hunt("--kinds", "kill").results["application"]["stages"]["setup"]["planned"], 0)
 
 
 class Syncs(StageCase):
@@ -88,15 +88,12 @@ class Again(StageCase):
 
 
 class Summary(StageCase):
-    def test_a_clean_search_names_its_stages_and_the_other_kinds(self):
+    def test_a_clean_search_says_what_remains_and_what_to_do(self):
         self.write_store("synced")
         said = self.hunt("--tests", 18).said
         self.assertRegex(said, r"The load failed in \d+ tests, as it may under faults.*\n  \d+ times?: ")
-        self.assertRegex(said,
-                         r"ended within its first round.*\nFinished: the races \(\d tests\).*\n"
-                         r"Not finished: the long outages \(\d of \d\), the targeted faults \(\d of \d+\).* and the "
-                         r"second faults \(0 of up to \d+\)\.\nNo request was sent twice.*\nNo outage came between.*\n"
-                         r"Not selected \(see --kinds\): loss, .*power-cut")
+        self.assertRegex(said, r"ended within its first round, which has up to \d+ tests.\n"
+                               r"No request was sent twice.*\nNo outage came between.*\nTo finish the round, omit ")
 
     def test_the_summary_says_so_if_it_counts_a_test_twice(self):
         (self.directory / "bruit.toml").write_text('load = "cd $BRUIT_DIR; echo a > f; sync f"\ncheck = "true"\n')

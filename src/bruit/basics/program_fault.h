@@ -51,22 +51,31 @@ inline constexpr core::Duration request_gap = std::chrono::milliseconds(300);
 // time never answers bruit's own while the load keeps its connection open.
 inline constexpr core::Duration race_length_max = std::chrono::minutes(3);
 
+// More than most pools have places.
+inline constexpr std::uint32_t usual_burst_size = 20;
+inline constexpr std::uint32_t burst_size_max = 200;
+
 // Strikes one TCP segment with data. The later ones of its connection wait behind it.
 struct StrikeSegment {
-  // The middle three send a copy of the load's latest writing HTTP request that has no reply yet.
+  // All but `late` and `refuse` copy the load's latest writing HTTP request that has no reply yet.
   enum class Action : std::uint8_t {
     late,
     race,        // The copy is sent meanwhile. Without a delay, both leave at the same instant.
     copy_first,  // The segment waits until `request_gap` after the copy has ended.
     copy_last,   // The copy is sent `request_gap` after the original has ended.
-    refuse       // The HTTP request that it begins gets status 503, and never arrives.
+    refuse,      // The HTTP request that it begins gets status 503, and never arrives.
+    burst,       // As `race` without a delay, but with many copies.
+    in_turn      // Those copies follow the original one by one.
   };
 
   HostLink link{};
   std::uint32_t number = 1;  // among those that are sent on the link from now on
   Action action = Action::late;
-  core::Duration delay{};                  // of the first two actions
-  std::optional<std::uint32_t> replica{};  // that gets the copy, instead of the original's host
+  core::Duration delay{};                   // of the first two actions
+  std::optional<std::uint32_t> replica{};   // that gets the copy, instead of the original's host
+  std::uint32_t copies = usual_burst_size;  // of the last two actions; from 1 to `burst_size_max`
+
+  bool has_many_copies() const { return action == Action::burst || action == Action::in_turn; }
   friend bool operator==(const StrikeSegment&, const StrikeSegment&) = default;
 };
 
@@ -88,6 +97,14 @@ struct OverlapRequests {
   bool is_reversed = false;  // With either of these, the load's next request is the earlier one.
   std::optional<std::uint32_t> replica{};  // that gets the next request, instead of its own host
   friend bool operator==(const OverlapRequests&, const OverlapRequests&) = default;
+};
+
+// While this is on, bruit answers the requests of the other services to this host with an error.
+// nodes/segments/refusals.h has the protocols.
+struct RefuseRequests {
+  std::uint32_t node = 1;
+  bool is_on = true;
+  friend bool operator==(const RefuseRequests&, const RefuseRequests&) = default;
 };
 
 // Until all faults end, each TCP segment arrives in several parts.
@@ -137,7 +154,7 @@ struct HideOutage {
 };
 
 using ProgramFault = std::variant<SetPreemption, SyncDisks, StrikeSegment, FragmentSegments,
-                                  RepeatLoad, OverlapRequests, RunLoad, HideOutage>;
+                                  RepeatLoad, OverlapRequests, RunLoad, HideOutage, RefuseRequests>;
 
 template <typename Struct, typename Variant = ProgramFault>
 inline constexpr bool is_program_fault = false;

@@ -120,8 +120,9 @@ class Tracer {
   // Permanently drops the bytes that the host has sent over TCP and that have not arrived. Call it
   // only before the host's sandbox is destroyed, because its connections cannot go on.
   void discard_sent_bytes(std::uint32_t host);
-  // Null without a network.
+  // These two are null without a network.
   Segments* segments();
+  Addresses* addresses();
   // When to call advance_network() next.
   std::optional<std::chrono::nanoseconds> next_packet() const;
   // Call this right after the host's sandbox was destroyed. Its peers are not told, and its

@@ -39,6 +39,7 @@ void Tracer::use_warm_starts(const std::string&) {}
 void Tracer::create_network(NetworkOptions) {}
 std::vector<std::uint32_t> Tracer::advance_network(std::chrono::nanoseconds) { return {}; }
 Segments* Tracer::segments() { return nullptr; }
+Addresses* Tracer::addresses() { return nullptr; }
 void Tracer::drain_link(std::uint32_t, std::uint32_t) {}
 void Tracer::discard_sent_bytes(std::uint32_t) {}
 std::optional<std::chrono::nanoseconds> Tracer::next_packet() const { return std::nullopt; }

@@ -90,6 +90,20 @@ class Segments {
   ~Segments() = default;
 };
 
+// What the caller can do to the address and the ports of a host. The same rules apply.
+class Addresses {
+ public:
+  // Call this just before the host's sandbox is destroyed. Until it listens again on each of its
+  // TCP ports, that port accepts each connection of another host, and closes it at once.
+  virtual void keep_ports_open(std::uint32_t host) = 0;
+  // The host has no sandbox, and gets this unused address of the subnet. Its names follow. A
+  // connection to its former address fails with EHOSTUNREACH.
+  virtual void move(std::uint32_t host, std::uint32_t ip) = 0;
+
+ protected:
+  ~Addresses() = default;
+};
+
 // What a link does to the packet that is about to arrive. TCP hides duplicates.
 enum class Passage : std::uint8_t { delivered, duplicated, lost, stalled };
 

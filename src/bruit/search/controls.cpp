@@ -129,6 +129,21 @@ void Controls::examine_race(Trial& trial) {
   }
 }
 
+// A check can fail with other words if the copies have taken effect in another order.
+void Controls::examine_burst(Trial& trial) {
+  if (!trial.outcome.has_violation()) return;
+  StrikeSegment apart = *find_fault<StrikeSegment>(trial.test.scenario);
+  apart.action = StrikeSegment::Action::in_turn;
+  FailureKeys innocent = failures_in(with_only(trial.test, apart));
+  if (!of_kinds(innocent, {finding_kinds::check_failed}).empty()) {
+    innocent.merge(of_kinds(trial.outcome.failures, {finding_kinds::check_failed}));
+  }
+  remove(trial, innocent,
+         fmt::format("The test also fails if the copies of \"{}\" are sent in turn, so their burst "
+                     "is not to blame. That request may not be idempotent.",
+                     trial.outcome.record.seen.segments.burst.value().original.label));
+}
+
 // A step that expects the order of the load can fail with other words in each order. The reversed
 // one comes first, because it mostly makes the other needless.
 void Controls::examine_overlap(Trial& trial, OverlapRequests overlap) {
@@ -183,7 +198,7 @@ void Controls::examine_further_loads(Trial& trial) {
   trial.outcome =
       excuse(std::move(trial.outcome), excused,
              "The load cannot be repeated: the test also fails if it runs several times "
-             "without any fault. So it did not run during the series of outages, which "
+             "without any fault. So it ran only once in a series of outages or errors, which "
              "may hide a leak. Let each run of the load use its own data.",
              trial.test, trials_.policy());
 }
@@ -239,6 +254,7 @@ std::optional<Trial> Controls::examine(Trial& trial) {
     const OverlapRequests* const overlap = find_fault<OverlapRequests>(scenario);
     overlap != nullptr ? examine_overlap(trial, *overlap) : examine_race(trial);
   }
+  if (trial.outcome.record.seen.segments.burst) examine_burst(trial);
   std::optional<Trial> faultless = examine_without_faults(trial);
   if (scenario.faults.front().precedes_load()) examine_setup(trial);
   if (!lacks_verdict_)

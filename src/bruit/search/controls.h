@@ -32,6 +32,7 @@ class Controls {
   bool remove(Trial& trial, const FailureKeys& innocent, const std::string& note);
   void examine_setup(Trial& trial);
   void examine_race(Trial& trial);
+  void examine_burst(Trial& trial);
   void examine_overlap(Trial& trial, OverlapRequests overlap);
   void examine_further_loads(Trial& trial);
   void examine_rest(Trial& trial, RepeatLoad repeat);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -111,6 +112,21 @@ bool has_finished_round(const HuntPlan& plan, const HuntProgress& progress) {
          progress.rounds.finished > 0;
 }
 
+// The summary says that the load has no request to copy or to refuse, or no service to move.
+bool lacks_target(FaultKind kind, const RoundProgress& rounds) {
+  if (rounds.size == 0) return false;
+  if (kind == FaultKind::race || kind == FaultKind::burst) return rounds.request_groups == 0;
+  if (kind == FaultKind::new_address) return rounds.dependencies == 0;
+  return kind == FaultKind::refuse && rounds.call_groups == 0;
+}
+
+// One test tries all that these have to offer, or most of it.
+bool needs_only_one_test(FaultKind kind) {
+  constexpr std::array kinds{FaultKind::idle,    FaultKind::fragment, FaultKind::quiet_power_cut,
+                             FaultKind::between, FaultKind::burst,    FaultKind::new_address};
+  return std::ranges::contains(kinds, kind);
+}
+
 }  // namespace
 
 bool acts_on_messages(FaultKind kind) { return messages_met(kind, {}).has_value(); }
@@ -206,6 +222,8 @@ std::vector<std::string> SearchCoverage::gaps(const HuntPlan& plan,
 // only to services meet few.
 void SearchCoverage::add_fault_gaps(const HuntPlan& plan, const HuntProgress& progress,
                                     std::vector<std::string>& gaps) const {
+  // The other shards may have all tests of a kind. Their merge names those that none has tried.
+  if (plan.divides_rounds() && has_finished_round(plan, progress)) return;
   const std::uint64_t tests_min = has_finished_round(plan, progress) ? 1 : tests_per_fault_min;
   const auto is_tried = [&](FaultKind kind) {
     return with_fault_[static_cast<std::size_t>(kind)] >= tests_min;
@@ -228,14 +246,9 @@ void SearchCoverage::add_fault_gaps(const HuntPlan& plan, const HuntProgress& pr
                                progress.with_fault[static_cast<std::size_t>(kind)] == 0 &&
                                has_met_file &&
                                progress.with_idle_fault[static_cast<std::size_t>(kind)] == 0;
-    // The summary says that the load has no request to copy or to refuse.
-    const bool has_no_request = ((kind == FaultKind::race && progress.rounds.request_groups == 0) ||
-                                 (kind == FaultKind::refuse && progress.rounds.call_groups == 0)) &&
-                                progress.rounds.size > 0 && with_any_fault_ >= tests_min;
-    // One test tries all that these have to offer, or most of it.
-    const bool is_single = (kind == FaultKind::idle || kind == FaultKind::fragment ||
-                            kind == FaultKind::quiet_power_cut || kind == FaultKind::between) &&
-                           with_fault_[static_cast<std::size_t>(kind)] > 0;
+    const bool has_no_request = lacks_target(kind, progress.rounds) && with_any_fault_ >= tests_min;
+    const bool is_single =
+        needs_only_one_test(kind) && with_fault_[static_cast<std::size_t>(kind)] > 0;
     if (plan.allows(kind) && !is_tried(kind) && !has_no_moment && !has_no_request && !is_single) {
       gaps.push_back(describe_gap(kind, plan, progress));
     }

@@ -125,7 +125,8 @@ struct RoundProgress {
   std::uint64_t size = 0;
   std::uint64_t packet_groups = 0;
   std::uint64_t request_groups = 0;  // that a race can copy
-  std::uint64_t call_groups = 0;     // of HTTP requests between services
+  std::uint64_t call_groups = 0;     // of requests between services that `refuse` can strike
+  std::uint64_t dependencies = 0;    // the services that others call
   std::uint64_t held_groups = 0;  // of replies at which `between` can strike a service
   UnracedRequests unraced{};
   bool has_rival_segments = false;  // as in further_pilots.h

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/basics/shard.h"
 #include "bruit/search/hunt_case.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 
@@ -83,8 +84,16 @@ struct HuntPlan {
   std::shared_ptr<const Application> application{};
   // A pilot has passed before this search, so one that fails is a finding.
   bool has_passed_pilot = false;
+  Shard shard{};  // The shards of a search divide each round of an application among themselves.
 
   bool allows(FaultKind kind) const { return std::ranges::contains(faults, kind); }
+  // Whether the key `faults` of the host's service, if it has one, lists the kind.
+  bool allows(FaultKind kind, std::uint32_t host) const {
+    if (!application) return true;
+    const std::optional<std::vector<FaultKind>>& listed = application->hosts[host].faults;
+    return !listed || std::ranges::contains(*listed, kind);
+  }
+  bool divides_rounds() const { return application && shard.count > 1; }
   // Whether a test can repeat the run of another exactly, and may differ from a challenge.
   bool can_aim() const { return virtual_time && !challenge; }
   // Whether each of its faults matters only for what the nodes keep on their disks.

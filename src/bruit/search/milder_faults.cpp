@@ -77,11 +77,19 @@ std::vector<HuntCase> bisect(HuntCase test, std::span<const HuntCase> tried, Dur
   return {std::move(test)};
 }
 
-// Zero unless the test is a series of outages.
+// The outages of a series, or the further loads during errors. It is zero for any other test.
 std::size_t length_of_series(const HuntCase& test) {
-  if (test.aims.empty() || test.aims.front().site.place != StrikePlace::series) return 0;
-  return static_cast<std::size_t>(
-      std::ranges::count_if(test.scenario.faults, is_one_of<Kill>, &TimedFault::fault));
+  const StrikePlace place = test.aims.empty() ? StrikePlace() : test.aims.front().site.place;
+  if (place != StrikePlace::series && place != StrikePlace::errors) return 0;
+  return static_cast<std::size_t>(std::ranges::count_if(
+      test.scenario.faults, place == StrikePlace::series ? is_one_of<Kill> : is_one_of<RunLoad>,
+      &TimedFault::fault));
+}
+
+// Null unless the test has a burst.
+auto* burst_in(auto& test) {
+  auto* const strike = find_fault<StrikeSegment>(test.scenario);
+  return strike != nullptr && strike->has_many_copies() ? strike : nullptr;
 }
 
 }  // namespace
@@ -99,17 +107,33 @@ std::vector<HuntCase> with_shorter_series(const HuntCase& test, std::span<const 
   }
   if (failing - passing < 2) return {std::move(unloaded)};
   HuntCase shorter = test;
-  std::size_t kills = 0;
+  const bool has_outages = has_fault<Kill>(test.scenario);
+  std::size_t count = 0;
   std::erase_if(shorter.scenario.faults, [&](const TimedFault& timed) {
-    if (is_one_of<Kill>(timed.fault)) ++kills;
-    return kills > (passing + failing) / 2;
+    if (has_outages ? is_one_of<Kill>(timed.fault) : is_one_of<RunLoad>(timed.fault)) ++count;
+    return count > (passing + failing) / 2 && !is_one_of<RefuseRequests>(timed.fault);
   });
   return {std::move(shorter)};
 }
 
+std::vector<HuntCase> with_smaller_burst(HuntCase test, std::span<const HuntCase> tried) {
+  StrikeSegment* const burst = burst_in(test);
+  if (burst == nullptr) return {};
+  std::uint32_t passing = 0;
+  for (const HuntCase& each : tried) {
+    const StrikeSegment* const other = burst_in(each);
+    if (other != nullptr && other->copies < burst->copies)
+      passing = std::max(passing, other->copies);
+  }
+  if (burst->copies - passing < 2) return {};
+  burst->copies = (passing + burst->copies) / 2;
+  return {std::move(test)};
+}
+
 // A correct program may refuse to work after a disk error, so that error keeps its power cut.
 std::vector<HuntCase> with_milder_faults(const HuntCase& test) {
-  if (length_of_series(test) > 1) return {};  // Its outages are all alike.
+  // The outages or the loads of a series are all alike.
+  if (length_of_series(test) > (has_fault<Kill>(test.scenario) ? 1 : 0)) return {};
   const std::vector<FaultWithEnd> pairs = pair_faults(test.scenario.faults);
   std::vector<HuntCase> cases;
   const auto add = [&](HuntCase milder) {
@@ -121,6 +145,10 @@ std::vector<HuntCase> with_milder_faults(const HuntCase& test) {
     }
   };
   for (auto pair = pairs.rbegin(); pair != pairs.rend(); ++pair) add(without_fault(test, *pair));
+  if (HuntCase plain = test; Kill* const kill = find_fault<Kill>(plain.scenario)) {
+    kill->is_behind_proxy = false;
+    add(std::move(plain));
+  }
   for (const Duration length : short_outages) {
     for (const FaultWithEnd& pair : pairs) {
       add(with_length(test, pairs, test.scenario.faults[pair.start].at, length));

@@ -53,6 +53,7 @@ std::span<const HuntShrinker::Pass> HuntShrinker::passes() {
       {"milder_faults", Mode::in_turn, is_aimed, &HuntShrinker::milder_faults},
       {"earlier_check", Mode::in_turn, always, &HuntShrinker::earlier_check},
       {"shorter_delay", Mode::in_turn, always, &HuntShrinker::shorter_delay},
+      {"smaller_burst", Mode::in_turn, always, &HuntShrinker::smaller_burst},
       {"one_link", Mode::in_turn, always, &HuntShrinker::one_link},
       {"plainer_disk_faults", Mode::in_turn, always, &HuntShrinker::plainer_disk_faults},
       {"longer_disk_faults", Mode::once_in_turn, is_listed, &HuntShrinker::longer_disk_faults},
@@ -167,6 +168,10 @@ HuntShrinker::Tests HuntShrinker::earlier_check() {
 
 HuntShrinker::Tests HuntShrinker::shorter_delay() {
   return with_shorter_delay(best_, tried_alone_);
+}
+
+HuntShrinker::Tests HuntShrinker::smaller_burst() {
+  return with_smaller_burst(best_, tried_alone_);
 }
 
 HuntShrinker::Tests HuntShrinker::one_link() {

@@ -37,6 +37,7 @@ class HuntShrinker {
   Tests milder_faults();
   Tests earlier_check();
   Tests shorter_delay();
+  Tests smaller_burst();
   Tests one_link();
   Tests plainer_disk_faults();
   Tests longer_disk_faults();

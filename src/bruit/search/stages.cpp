@@ -1,11 +1,15 @@
 #include "bruit/search/stages.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <iterator>
 #include <limits>
 #include <utility>
 
+#include "bruit/core/fnv.h"
+#include "bruit/core/mix.h"
 #include "bruit/search/aims/opening.h"
 #include "bruit/search/aims/strike.h"
 #include "bruit/search/crossing_cases.h"
@@ -171,10 +175,9 @@ PlannedTests aim_at(SearchState& state, SiteFilter filter, std::size_t share = 0
 
 constexpr std::size_t usual_share = 3;
 
-// A crash after the load is the simplest test of recovery.
-PlannedTests plan_ends(SearchState& state) {
-  return aim_at(state,
-                [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::end; });
+template <StrikePlace Place>
+PlannedTests plan_at(SearchState& state) {
+  return aim_at(state, [](StrikePlace place, const StrikeMoment&) { return place == Place; });
 }
 
 // The request has taken effect. Its caller relies on that, or cannot know it.
@@ -200,40 +203,10 @@ PlannedTests plan_late_segments(SearchState& state) {
   return aim_at(state, is_segment, usual_share);
 }
 
-PlannedTests plan_races(SearchState& state) {
-  return aim_at(
-      state, [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::request; });
-}
-
 PlannedTests plan_rests(SearchState& state) {
   return aim_at(state, [](StrikePlace place, const StrikeMoment& moment) {
     return place == StrikePlace::rest && moment.peers.empty();
   });
-}
-
-PlannedTests plan_pairs(SearchState& state) {
-  return aim_at(state,
-                [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::pair; });
-}
-
-PlannedTests plan_refusals(SearchState& state) {
-  return aim_at(state,
-                [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::call; });
-}
-
-PlannedTests plan_quiet_cuts(SearchState& state) {
-  return aim_at(state,
-                [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::quiet; });
-}
-
-PlannedTests plan_series(SearchState& state) {
-  return aim_at(
-      state, [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::series; });
-}
-
-PlannedTests plan_hidden_outages(SearchState& state) {
-  return aim_at(
-      state, [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::between; });
 }
 
 // They count as tests of their stage, because no other stage waits for them.
@@ -302,11 +275,6 @@ PlannedTests plan_requests(SearchState& state) {
   });
 }
 
-PlannedTests plan_setup(SearchState& state) {
-  return aim_at(state,
-                [](StrikePlace place, const StrikeMoment&) { return place == StrikePlace::setup; });
-}
-
 PlannedTests plan_random(SearchState& state) {
   const std::size_t size = state.shape.filled_size;
   return PlannedTests(size - std::min(state.planned, size - 1));
@@ -336,7 +304,8 @@ PlannedTests plan_second_faults(SearchState& state) {
 bool has_strikes(const SearchState& state) { return has_pilots(state) && has_faults(state); }
 
 using Awaits = StageRow::Awaits;
-using Lane = StageRow::Lane;
+using Place = StrikePlace;
+using Lane = StageLane;
 
 // time_scale.h runs the probes, and draw_case() decides which random tests are long.
 constexpr auto stage_table = std::to_array<StageRow>({
@@ -347,26 +316,55 @@ constexpr auto stage_table = std::to_array<StageRow>({
     {SearchStage::blind, Awaits::pilots, has_pilots, plan_blind_test},
     {SearchStage::opening, Awaits::pilots, has_faults, plan_opening},
     {SearchStage::races, Awaits::pilots, has_strikes, plan_late_segments, Lane::late},
-    {SearchStage::races, Awaits::pilots, has_strikes, plan_races, Lane::race},
+    {SearchStage::races, Awaits::pilots, has_strikes, plan_at<Place::request>, Lane::race},
     {SearchStage::races, Awaits::pilots, has_strikes, plan_rests, Lane::rest},
     {SearchStage::opening, Awaits::pilots, has_faults, plan_rest_of_opening, Lane::opening},
-    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_ends, Lane::packets},
+    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_at<Place::end>, Lane::packets},
     {SearchStage::aimed, Awaits::pilots, has_strikes, plan_replies, Lane::packets},
     {SearchStage::aimed, Awaits::pilots, has_strikes, plan_packets, Lane::packets},
     {SearchStage::aimed, Awaits::pilots, has_strikes, plan_disk_calls, Lane::disks},
     {SearchStage::aimed, Awaits::pilots, has_strikes, plan_uniform, Lane::packets},
     {SearchStage::aimed, Awaits::pilots, has_strikes, plan_requests, Lane::packets},
-    {SearchStage::setup, Awaits::pilots, has_strikes, plan_setup, Lane::setup},
-    {SearchStage::races, Awaits::pilots, has_strikes, plan_pairs, Lane::pair},
+    {SearchStage::setup, Awaits::pilots, has_strikes, plan_at<Place::setup>, Lane::setup},
+    {SearchStage::races, Awaits::pilots, has_strikes, plan_at<Place::pair>, Lane::pair},
     {SearchStage::races, Awaits::pilots, has_strikes, plan_further_pilots, Lane::late},
-    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_refusals, Lane::refusal},
-    {SearchStage::opening, Awaits::pilots, has_strikes, plan_quiet_cuts, Lane::rest},
-    {SearchStage::opening, Awaits::pilots, has_strikes, plan_series, Lane::rest},
-    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_hidden_outages, Lane::between},
+    {SearchStage::races, Awaits::pilots, has_strikes, plan_at<Place::burst>, Lane::burst},
+    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_at<Place::errors>, Lane::refusal},
+    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_at<Place::call>, Lane::refusal},
+    {SearchStage::opening, Awaits::pilots, has_strikes, plan_at<Place::proxy>, Lane::opening},
+    {SearchStage::opening, Awaits::pilots, has_strikes, plan_at<Place::move>, Lane::opening},
+    {SearchStage::opening, Awaits::pilots, has_strikes, plan_at<Place::quiet>, Lane::rest},
+    {SearchStage::opening, Awaits::pilots, has_strikes, plan_at<Place::series>, Lane::rest},
+    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_at<Place::between>, Lane::between},
     {SearchStage::random, Awaits::nothing, is_filled, plan_random, Lane::last},
     {SearchStage::again, Awaits::all, has_pilots, plan_second_faults, Lane::last},
     {SearchStage::races, Awaits::nothing, has_strikes, plan_further_late_segments, Lane::last},
 });
+
+// The first pass tries each kind once on each service, and all kinds on one before any on a second.
+// Each row has put its most promising test first. The opening begins the pass, and the vacuous
+// check follows its first faults, which find most bugs.
+std::size_t take_turn_in_lanes(SearchState& state, const StageRow& row, const HuntCase& test) {
+  constexpr std::size_t faults_before_blind_test = 3;
+  constexpr std::size_t blind_turn = 1;
+  constexpr std::size_t first_pass_turn = 2;
+  constexpr std::size_t lanes_turn = first_pass_turn + service_hosts_max + 2;
+  if (row.lane == Lane::first && test.aims.empty())
+    return row.stage == SearchStage::blind ? blind_turn : 0;
+  if (!test.aims.empty()) {
+    const Aim& aim = test.aims.front();
+    std::set<std::string>& services = state.first_pass[{aim.kind, aim.site.place == Place::proxy}];
+    const bool is_new = (services.empty() || aim.site.service != all_services) &&
+                        services.insert(aim.site.service).second;
+    if (row.lane == Lane::first)
+      return state.lane_sizes[row.lane]++ < faults_before_blind_test ? 0 : first_pass_turn;
+    if (is_new) return first_pass_turn + services.size() - 1;
+  }
+  // A late segment needs no recovery, and no check that was written for faults. Each kind of packet
+  // has several kinds of fault, so that lane is by far the longest.
+  const std::size_t tests_per_turn = row.lane == Lane::late || row.lane == Lane::packets ? 2 : 1;
+  return lanes_turn + state.lane_sizes[row.lane]++ / tests_per_turn;
+}
 
 }  // namespace
 
@@ -400,6 +398,7 @@ void SearchState::observe_strike(const HuntCase& test, const TestOutcome& outcom
     closing_links = outcome.record.seen.segments.closing_links;
   if (!hosts || test.aims.front().changes > young_changes) return;
   if (has_fault<HideOutage>(test.scenario)) return;  // A second fault would excuse its load.
+  if (test.aims.front().kind == FaultKind::new_address) return;  // Its failures are only warnings.
   Pilot parent = hosts->repeated_by(test);
   parent.services.resize(test.nodes, parent.services.back());
   parent.changes = test.aims.front().changes;
@@ -412,23 +411,32 @@ void SearchState::begin_next_round() {
   opened.reset();
   struck.clear();
   planned = 0;
+  first_pass.clear();
+  lane_sizes.clear();
 }
 
 std::span<const StageRow> stage_rows() { return stage_table; }
 
-std::size_t turn_of(const SearchState& state, const StageRow& row, const PlannedTest& test,
-                    std::size_t position) {
-  if (state.shape.order == RoundShape::Order::rows || row.lane == Lane::first) return 0;
+std::size_t take_turn(SearchState& state, const StageRow& row, const PlannedTest& test) {
+  if (state.shape.order == RoundShape::Order::rows) return 0;
   if (row.lane == Lane::last) return std::numeric_limits<std::size_t>::max();
-  // A late segment needs no recovery, and no check that was written for faults.
-  constexpr std::size_t tests_per_double_turn = 2;
-  if (row.lane == Lane::late) return 1 + position / tests_per_double_turn;
-  if (state.shape.order == RoundShape::Order::lanes) {
-    // Each kind of packet has several kinds of fault, so this lane is by far the longest.
-    return 1 + (row.lane == Lane::packets ? position / tests_per_double_turn : position);
-  }
+  if (state.shape.order == RoundShape::Order::lanes) return take_turn_in_lanes(state, row, test());
+  if (row.lane == Lane::first) return 0;
   const FaultKind kind = test().aims.front().kind;
   return kind == FaultKind::disk_full ? 1 : kind == FaultKind::kill ? 2 : 3;
+}
+
+// The baseline runs of the shards have other seeds, and may differ a little. The name of an aim is
+// the same in all of them. The last rows follow from a shard's own tests.
+bool is_of_other_shard(const SearchState& state, const StageRow& row, const PlannedTest& test) {
+  if (!state.plan.divides_rounds() || row.lane == Lane::last) return false;
+  const std::vector<Aim> aims = test().aims;
+  if (aims.empty()) return false;
+  const Site& site = aims.front().site;
+  const std::string name = fmt::format("{} {} {} {}", row_of(aims.front().kind).name,
+                                       name_of(site.place), site.service, site.group);
+  return core::mix(core::fnv1a(std::string_view(name))) % state.plan.shard.count !=
+         state.plan.shard.index;
 }
 
 // Nearly every test shows something new, so the second faults get only a share of a round.
@@ -437,14 +445,17 @@ std::size_t second_faults_max(const SearchState& state) {
   constexpr std::size_t first_faults_for_each = 4;
   if (state.shape.second_faults) return *state.shape.second_faults;
   if (state.struck.empty()) return 0;
-  return std::max(count_min, count_of_outages(state) / first_faults_for_each);
+  const std::size_t shards = state.plan.divides_rounds() ? state.plan.shard.count : 1;
+  return (std::max(count_min, count_of_outages(state) / first_faults_for_each) + shards - 1) /
+         shards;
 }
 
 std::size_t further_late_tests_max(const SearchState& state) {
   constexpr std::size_t count_min = 24;
   constexpr std::size_t other_tests_for_each = 8;
   const bool is_useful = state.shape.is_exhaustive && state.plan.allows(FaultKind::late) &&
-                         state.pilot && has_rival_segments(*state.pilot);
+                         state.plan.shard.index == 0 && state.pilot &&
+                         has_rival_segments(*state.pilot);
   return is_useful ? std::max(count_min, state.struck.size() / other_tests_for_each) : 0;
 }
 

@@ -4,9 +4,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include "bruit/search/aims/aimed_tests.h"
@@ -14,6 +18,24 @@
 #include "bruit/search/aims/second_faults.h"
 
 namespace bruit::workbench {
+
+// With RoundShape::Order::lanes, those between the first and the last take turns after the first
+// pass.
+enum class StageLane : std::uint8_t {
+  first,
+  late,
+  race,
+  pair,
+  rest,
+  refusal,
+  between,
+  burst,
+  opening,
+  packets,
+  disks,
+  setup,
+  last
+};
 
 // What the stages know. It changes only when an outcome is noted or a row is planned, and both
 // happen in the same order however many tests run at once.
@@ -43,6 +65,10 @@ struct SearchState {
   std::vector<HostLink> closing_links;  // as its test with a plain rest has seen them
   std::vector<HuntCase> struck;         // the tests of this round that have a fault of that pilot
   std::size_t planned = 0;              // tests of this round
+  // The services that each kind of fault strikes in the first pass of this round. A kill behind a
+  // proxy counts as a kind of its own.
+  std::map<std::pair<FaultKind, bool>, std::set<std::string>> first_pass;
+  std::map<StageLane, std::size_t> lane_sizes;  // the other tests of this round
 };
 
 // A test that is planned is made only when it starts, because the plan may gain its time scale in
@@ -51,21 +77,6 @@ using PlannedTest = std::function<HuntCase()>;
 
 struct StageRow {
   enum class Awaits : std::uint8_t { nothing, pilots, all };
-  // With RoundShape::Order::lanes, those between the first and the last take turns.
-  enum class Lane : std::uint8_t {
-    first,
-    late,
-    race,
-    pair,
-    rest,
-    refusal,
-    between,
-    opening,
-    packets,
-    disks,
-    setup,
-    last
-  };
 
   SearchStage stage;
   Awaits awaits;  // the outcomes of the round that `plan` needs
@@ -73,15 +84,16 @@ struct StageRow {
   bool (*applies)(const SearchState&);
   // Its share of the round.
   std::vector<PlannedTest> (*plan)(SearchState&);
-  Lane lane = Lane::first;
+  StageLane lane = StageLane::first;
 };
 
 std::span<const StageRow> stage_rows();
 
 // The tests of a round run in the order of their turns, and otherwise in that of their rows.
-// `position` counts the earlier tests of the round in the same lane.
-std::size_t turn_of(const SearchState& state, const StageRow& row, const PlannedTest& test,
-                    std::size_t position);
+// Call this once for each test, as it is planned.
+std::size_t take_turn(SearchState& state, const StageRow& row, const PlannedTest& test);
+// Whether another shard runs the test.
+bool is_of_other_shard(const SearchState& state, const StageRow& row, const PlannedTest& test);
 // The most that the last two rows of this round can have, once the others are planned.
 std::size_t second_faults_max(const SearchState& state);
 std::size_t further_late_tests_max(const SearchState& state);

@@ -31,6 +31,8 @@ bool TestSequence::awaits_outcome(const StageRow& row) const {
 
 void TestSequence::plan_row(const StageRow& row) {
   std::vector<PlannedTest> tests = row.plan(state_);
+  std::erase_if(tests,
+                [&](const PlannedTest& test) { return is_of_other_shard(state_, row, test); });
   std::uint64_t& first = first_planned_.at(index_of(row.stage));
   const bool is_late_opening =
       row.stage == SearchStage::opening && state_.shape.has_late_opening && first == 0;
@@ -41,7 +43,7 @@ void TestSequence::plan_row(const StageRow& row) {
       ++interleaved_;
       ++state_.planned;
     }
-    const std::size_t turn = turn_of(state_, row, test, lane_sizes_[row.lane]++);
+    const std::size_t turn = take_turn(state_, row, test);
     slots_.push_back({&row, std::move(test), turn});
     ++state_.planned;
   }
@@ -70,7 +72,6 @@ std::optional<HuntCase> TestSequence::next() {
       }
       state_.begin_next_round();
       next_row_ = interleaved_ = 0;
-      lane_sizes_.clear();
       continue;
     }
     Slot& slot = slots_[next_++];
@@ -131,7 +132,9 @@ void TestSequence::note_pilot(const HuntCase& pilot, const TestOutcome& outcome,
   for (const auto& [site, moments] : state_.pilot->moments) {
     if (site.place == StrikePlace::packet) ++progress.packet_groups;
     if (site.place == StrikePlace::request) ++progress.request_groups;
-    if (site.place == StrikePlace::call) ++progress.call_groups;
+    if (site.place == StrikePlace::call || site.place == StrikePlace::errors)
+      ++progress.call_groups;
+    if (site.place == StrikePlace::move) ++progress.dependencies;
     if (site.place == StrikePlace::between && !site.group.empty()) ++progress.held_groups;
     if (site.place == StrikePlace::change || site.place == StrikePlace::sync)
       progress.disk_calls += moments.size();
@@ -174,7 +177,7 @@ void TestSequence::note_plans(HuntProgress& progress) {
   for (std::size_t i = 0; i < planned.size(); ++i) progress.stages.at(i).planned = planned.at(i);
   if (!state_.shape.is_exhaustive) return;
   const std::uint64_t size = std::accumulate(planned.begin(), planned.end(), std::uint64_t{0});
-  first_round_size_ = size == 1 ? pilots_without_faults : size;
+  first_round_size_ = size == 1 && !state_.plan.divides_rounds() ? pilots_without_faults : size;
   if (has_passed_pilot_) progress.rounds.size = *first_round_size_;
 }
 

@@ -7,7 +7,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <optional>
 
 #include "bruit/search/hunt.h"
@@ -58,9 +57,8 @@ class TestSequence {
   SearchState state_;
   std::size_t next_row_ = 0;     // of the current round
   std::size_t interleaved_ = 0;  // random tests of the current round that precede others
-  std::map<StageRow::Lane, std::size_t> lane_sizes_;  // likewise
-  std::deque<Slot> slots_;                            // from the first test without an outcome on
-  std::size_t next_ = 0;                              // in `slots_`
+  std::deque<Slot> slots_;       // from the first test without an outcome on
+  std::size_t next_ = 0;         // in `slots_`
   std::uint64_t drawn_ = 0;
   std::uint64_t noted_drawn_ = 0;  // `drawn_` after the last test with an outcome
   std::array<std::uint64_t, search_stage_count> first_planned_{};  // as StageProgress::planned

@@ -6,6 +6,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 lock = threading.Lock()
 sessions = {}
+places = threading.Semaphore(2)
+news = threading.Event()
 
 
 def store(method, path, timeout=5.0):
@@ -39,8 +41,26 @@ def log_in(handler):
     return 200, ""
 
 
+def admit(name):
+    """It sheds all but two requests at once."""
+    if not places.acquire(blocking=False):
+        return 429, ""
+    try:
+        return 200, store("POST", f"/{name}/done")
+    finally:
+        places.release()
+
+
+def await_news():
+    """A long poll."""
+    news.wait()
+    return 200, ""
+
+
 def answer(handler):
     _, word, name = [*handler.path.split("/"), ""][:3]
+    if word == "poll":
+        return await_news()
     if handler.command == "GET":
         return 200, store("GET", handler.path)
     if word == "order":
@@ -50,6 +70,12 @@ def answer(handler):
     if word == "cart":
         user = sessions.get(handler.headers["Cookie"])
         return (200, store("POST", f"/cart/{user}")) if user else (401, "")
+    if word == "admit":
+        return admit(name)
+    if word == "news":
+        store("POST", "/news/done")
+        news.set()
+        return 200, ""
     if word == "hasty":
         return 200, store("POST", f"/{name}/done", timeout=0.05)
     return 200, store("PUT", handler.path)
@@ -58,7 +84,15 @@ def answer(handler):
 class Handler(BaseHTTPRequestHandler):
     cookie = None
 
+    def stream(self):
+        """Server-sent events."""
+        self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n")
+        news.wait()
+        self.wfile.write(b"data: news\n\n")
+
     def do_GET(self):
+        if self.path == "/events":
+            return self.stream()
         try:
             status, text = answer(self)
         except (OSError, HTTPException):

@@ -1,4 +1,6 @@
-"""A durable table. POST /KEY/VALUE sets a key once, PUT adds a value to it, and GET /KEY lists its values."""
+"""A durable table. POST /KEY/VALUE sets a key once, PUT adds a value to it, GET /KEY lists its values, and
+DELETE /KEY removes them.
+"""
 import os
 import sqlite3
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -6,6 +8,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 STATEMENTS = {"POST": "insert into rows select :key, :value where not exists (select from_key from rows "
                       "where from_key = :key)",
               "PUT": "insert into rows values (:key, :value)",
+              "DELETE": "delete from rows where from_key = :key",
               "GET": "select 1"}
 
 
@@ -27,7 +30,7 @@ class Handler(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(text.encode())
 
-    do_POST = do_PUT = do_GET
+    do_POST = do_PUT = do_DELETE = do_GET
 
 
 query("create table if not exists rows (from_key, value)")

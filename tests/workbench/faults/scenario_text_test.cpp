@@ -106,6 +106,24 @@ TEST_F(ScenarioText, AHiddenOutageIsWrittenAndReadBack) {
   }
 }
 
+TEST_F(ScenarioText, BurstsErrorsProxiesAndMovesAreWrittenAndReadBack) {
+  const ScenarioBounds bounds{names_, 1, seconds(20), Workload::application};
+  for (const std::string line :
+       {"burst n0 -> n1 segment 2 copies 20", "burst n0 -> n1 segment 2 copies 200 in turn",
+        "refuse n2", "serve n2", "kill n1 behind proxy", "kill n1 then move"}) {
+    const std::string text = "scenario 10\n0s " + line;
+    EXPECT_THAT(to_text(parse_scenario(text, bounds), names_), HasSubstr(" " + line + "\n"));
+    EXPECT_THAT(error_of(text), HasSubstr("applies only to an application"));
+  }
+  for (const std::string line :
+       {"0s burst n0 -> n1 segment 1 copies 0", "0s burst n0 -> n1 segment 1 copies 201",
+        "0s burst n0 -> n1 segment 1 copies", "0s burst n0 -> n1 segment 1 in turn copies 2",
+        "0s burst n0 -> n1 segment 1\n0s race n0 -> n1 segment 2", "0s refuse", "0s serve n1 n2",
+        "setup 0s refuse n1", "0s move n1", "0s kill n1 behind proxy then move"}) {
+    EXPECT_THROW(parse_scenario("scenario 10\n" + line, bounds), ScenarioError) << line;
+  }
+}
+
 TEST_F(ScenarioText, EveryVersionIsReadAndTheCurrentOneIsWritten) {
   for (int version = 1; version <= 10; ++version) {
     EXPECT_EQ(to_text(parse("scenario " + std::to_string(version) + "\n1s heal\n"), names_),
@@ -280,9 +298,9 @@ TEST_F(ScenarioText, ErrorsSayWhatWasExpected) {
       {"1s reorder 0.1 50ms", "expected `reorder PROBABILITY by DURATION [to DURATION]`"},
       {"1s reorder 0.1 by 50ms to 20ms", "SHORTEST to LONGEST"},
       {"1s kill",
-       "expected `kill NODE`, `kill NODE before change NUMBER` or `kill NODE keeping NUMBER`"},
+       "expected `kill NODE [before change NUMBER | keeping NUMBER | behind proxy | then move]`"},
       {"1s kill n0 n1",
-       "expected `kill NODE`, `kill NODE before change NUMBER` or `kill NODE keeping NUMBER`"},
+       "expected `kill NODE [before change NUMBER | keeping NUMBER | behind proxy | then move]`"},
       {"1s kill n0 keeping some", "\"some\" is not a number of entries"},
       {"1s pause", "expected `pause NODE`"},
       {"1s disk n0",

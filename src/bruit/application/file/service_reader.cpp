@@ -41,6 +41,28 @@ void read_conditions(const toml::table& conditions, workbench::ServiceHost& host
   }
 }
 
+// The names are those of --kinds.
+std::vector<workbench::FaultKind> kinds_of_faults(const toml::key& key,
+                                                  const std::vector<std::string>& words) {
+  std::vector<workbench::FaultKind> kinds;
+  for (const std::string& word : words) {
+    std::vector<workbench::FaultKind> named = workbench::hunted_kinds_in_set(ascii_lower(word));
+    if (const auto kind = workbench::find_fault_kind(word).and_then(workbench::hunted_as);
+        kind && named.empty()) {
+      named = {*kind};
+    }
+    if (named.empty() || ascii_lower(word) == "all") {
+      refuse_entry(key,
+                   fmt::format("has \"{}\", which is not a kind of fault. Write it as in faults = "
+                               "[\"cut\", \"pause\"], or faults = [] for none. Without the key, "
+                               "a service gets all kinds",
+                               excerpt(word)));
+    }
+    kinds.append_range(named);
+  }
+  return kinds;
+}
+
 }  // namespace
 
 void ServiceReader::read_service(const toml::key& key, const toml::node& node) {
@@ -49,6 +71,7 @@ void ServiceReader::read_service(const toml::key& key, const toml::node& node) {
       is_free_name(key) && node.is_string() && !is_like_setting(key, node) &&
       (choice == nullptr || !std::ranges::contains(choice->words, node.as_string()->get()));
   if (key == "prepare" && !node.is_table()) refuse_lone_field(key);
+  if (key == "faults" && node.is_array()) refuse_lone_field(key);
   if (is_key_of_start(key) && !node.is_table() && !node.is_string()) refuse_lone_field(key);
   if (!node.is_table() && !is_command) refuse_misplaced(key, "services");
   workbench::ServiceHost host{.name = {}, .service = std::string(key.str()), .restarts = true};
@@ -133,6 +156,8 @@ void ServiceReader::read_field(const toml::key& key, const toml::node& node,
     host.restarts = host.may_fail = truth_of(key, node);
   } else if (key == "volatile") {
     host.is_volatile = truth_of(key, node);
+  } else if (key == "faults") {
+    host.faults = kinds_of_faults(key, values_.list_of(key, node, "[\"cut\", \"pause\"]"));
   } else if (is_key_of_start(key)) {
     read_start(key, node, host);
   } else if (key == "environment") {
@@ -152,7 +177,7 @@ void ServiceReader::read_field(const toml::key& key, const toml::node& node,
     refuse_key(key,
                {"command", "prepare", "replicas", "restart", "environment", "ports", "aliases",
                 "once", "depends-on", "healthcheck", "volumes", "image", "entrypoint", "user",
-                "directory", "init", "stop-signal", "volatile"},
+                "directory", "init", "stop-signal", "volatile", "faults"},
                "a service");
   }
 }

@@ -121,20 +121,6 @@ bool is_none(const std::string& flag, std::span<const std::string> words) {
   return has_none;
 }
 
-std::optional<FaultKind> hunted_as(FaultKind kind) {
-  const workbench::HuntedFaults& hunted = row_of(kind).hunted;
-  return hunted.key.empty() ? hunted.as : kind;
-}
-
-// `all` lacks the faults of disks, because many programs that pass the others fail those.
-std::vector<FaultKind> hunted_kinds_in_set(std::string_view name) {
-  if (name == "disk") return {workbench::disk_kinds.begin(), workbench::disk_kinds.end()};
-  if (name != "all") return workbench::kinds_in_set(name);
-  std::vector<FaultKind> kinds = workbench::hunted_kinds_of_nodes();
-  std::erase_if(kinds, workbench::is_disk_kind);
-  return kinds;
-}
-
 FaultKind parse_hunted_fault(const std::string& word) {
   const std::size_t equals = word.find('=');
   const std::optional<FaultKind> kind = workbench::find_fault_kind(word.substr(0, equals));
@@ -154,7 +140,8 @@ FaultKind parse_hunted_fault(const std::string& word) {
         "--kinds", fmt::format("{}: a search draws the values of its faults. Write {}", word,
                                word.substr(0, equals)));
   }
-  if (*hunted != *kind) note_substitute(*kind, workbench::hunted_name(*hunted), "hunt");
+  const std::string name = workbench::hunted_name(*hunted);
+  if (*hunted != *kind && name != row_of(*kind).name) note_substitute(*kind, name, "hunt");
   return *hunted;
 }
 
@@ -210,7 +197,7 @@ std::vector<workbench::NamedKinds> parse_hunted_faults(std::span<const std::stri
   if (is_none("--kinds", words)) return named;
   for (const std::string& written : words) {
     const std::string word = with_standard_fault_name(written);
-    std::vector<FaultKind> set = hunted_kinds_in_set(word);
+    std::vector<FaultKind> set = workbench::hunted_kinds_in_set(word);
     if (set.empty()) {
       named.push_back({.kinds = {parse_hunted_fault(word)}});
       continue;
@@ -303,7 +290,7 @@ std::string hunted_faults_help() {
       "Inject these faults, separated by commas: {}, clock (the three clock faults), disk "
       "(the five disk faults), chaos, all (without disk faults) or none. Default: {}, and "
       "with --server also {}. With --app: its key `kinds`, or else kill, stop, pause, cut, "
-      "late, fragment, race, idle, refuse, quiet-power-cut and between, or "
+      "late, fragment, race, idle, refuse, quiet-power-cut, between, burst and move, or "
       "kill, power-cut and disk if it has no services",
       fmt::join(hunted_names(workbench::hunted_kinds()), ", "), all_of(hunted_names(usual)),
       all_of(hunted_names(of_servers)));

@@ -154,7 +154,8 @@ class MergeReport {
     text +=
         fmt::format("Long tests: {}. Inconclusive tests: {}.\nThe shortest shard had {}.",
                     summary.long_tests, summary.undecided, count_of(search_.fewest_runs, "run"));
-    if (search_.fewest_runs >= advised_shard_tests) return text + "\n";
+    const bool divides_rounds = search_.parts.front()->result.contains("application");
+    if (divides_rounds || search_.fewest_runs >= advised_shard_tests) return text + "\n";
     return fmt::format("{} Every shard begins with mild tests, so give each at least {}.\n", text,
                        advised_shard_tests);
   }

@@ -61,6 +61,33 @@ std::vector<std::string> single_challenges() {
   return names;
 }
 
+// Estimates the time between the ends of two tests. The baseline run has the machine to itself, so
+// until further tests have ended, each is expected to take as long on one core.
+class SearchPace {
+ public:
+  explicit SearchPace(unsigned cores) : cores_(cores) {}
+
+  // So many runs have ended after so many seconds.
+  void note(std::uint64_t runs, double seconds) {
+    if (runs_ == 0) baseline_ = seconds;
+    runs_ = runs;
+    seconds_ = seconds;
+  }
+
+  // The baseline run counts for several tests, because the first ones end at uneven times.
+  double seconds_per_test() const {
+    constexpr double weight = 4;
+    return (seconds_ - baseline_ + weight * baseline_ / cores_) /
+           (static_cast<double>(runs_) - 1 + weight);
+  }
+
+ private:
+  unsigned cores_;
+  std::uint64_t runs_ = 0;
+  double baseline_ = 0;
+  double seconds_ = 0;
+};
+
 // The end of the progress line.
 std::string describe_activity(const HuntProgress& now, bool is_of_application) {
   std::string text;
@@ -397,11 +424,11 @@ HuntResult HuntSetup::search(const workbench::HuntPlan& plan, workbench::TestJob
   limits.counts_other_seeds = true;
   StatusLine line(std::chrono::milliseconds(200), StatusLine::First::after_an_interval);
   const auto began = steady_clock::now();
-  double seconds_of_runs = 0;  // when the last one ended
+  SearchPace pace(std::min(jobs_, std::max(1U, std::thread::hardware_concurrency())));
   return workbench::hunt(plan, limits, running, [&](const HuntProgress& now) {
     progress.spent = now.spent;
     const double elapsed = std::chrono::duration<double>(steady_clock::now() - began).count();
-    if (std::exchange(progress.runs, now.runs) != now.runs) seconds_of_runs = elapsed;
+    if (std::exchange(progress.runs, now.runs) != now.runs) pace.note(now.runs, elapsed);
     if (progress.examined != now.examined) {
       progress.examined = now.examined;
       if (label.empty()) line.print_above(describe_news(now));
@@ -410,7 +437,7 @@ HuntResult HuntSetup::search(const workbench::HuntPlan& plan, workbench::TestJob
     std::string text =
         fmt::format("{}{:.0f} s, {}", label, elapsed, workbench::count_of(now.runs, "run"));
     if (label.empty())
-      text += describe_pace_of_round(now, limits.ends_after_round, seconds_of_runs);
+      text += describe_pace_of_round(now, limits.ends_after_round, pace.seconds_per_test());
     line.show(text + describe_activity(now, request_.application != nullptr));
   });
 }

@@ -21,9 +21,11 @@ namespace bruit::cli {
 
 HuntShard::HuntShard(CLI::App& command) : command_(command) {
   command
-      .add_option("--shard", shard_,
-                  "Run shard K of N, counted from 0: a search with a seed of its own, whose result "
-                  "`bruit hunt merge` reads. Under GNU parallel, give \"/N\"")
+      .add_option(
+          "--shard", shard_,
+          "Run shard K of N, counted from 0, whose result `bruit hunt merge` reads. It has a "
+          "seed of its own, and its part of an application's round. Under GNU parallel, give "
+          "\"/N\"")
       ->type_name("K/N")
       ->needs("--seed");
   command
@@ -39,7 +41,7 @@ void HuntShard::choose(HuntSetup& setup, workbench::HuntPlan& plan) {
   const ChosenShard chosen =
       choose_shard(shard_, [](const char* name) { return std::getenv(name); });
   source_ = chosen.source.empty() ? "no launcher was detected" : chosen.source;
-  part_.shard = chosen.shard;
+  part_.shard = plan.shard = chosen.shard;
   part_.seed = plan.seed;
   plan.seed = workbench::seed_of_shard(plan.seed, chosen.shard.index);
   // GNU parallel starts a shard for each core, and two tests keep a core busy.

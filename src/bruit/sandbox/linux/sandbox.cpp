@@ -241,6 +241,11 @@ void Tracer::drain_link(std::uint32_t from, std::uint32_t to) {
   if (auto& network = state_->neighbourhood.network) network->drain_link(from, to);
 }
 
+Addresses* Tracer::addresses() {
+  auto& network = state_->neighbourhood.network;
+  return network ? &*network : nullptr;
+}
+
 Segments* Tracer::segments() {
   auto& network = state_->neighbourhood.network;
   return network ? &*network : nullptr;

@@ -24,8 +24,8 @@ inline constexpr Duration long_rest = std::chrono::seconds(400);
 
 // By then, a store that syncs once per second has done so.
 inline constexpr Duration quiet_time = std::chrono::seconds(5);
-// More than most pools have places.
-inline constexpr std::size_t outages_in_series = 12;
+// The outages of a series, and the loads during errors. That is more than most pools have places.
+inline constexpr std::size_t series_length = 12;
 
 // strike.cpp has a row for each.
 enum class StrikePlace : std::uint8_t {
@@ -51,7 +51,11 @@ enum class StrikePlace : std::uint8_t {
   call,     // an HTTP request of one service to another
   rest,     // between two runs of the load
   quiet,    // some seconds after the load
-  series,   // of outages after the load, during each of which it runs again
+  series,   // of outages, during each of which the load runs
+  burst,    // a writing request of the load
+  errors,   // of a service that others call, while the load runs again and again
+  proxy,    // in the middle of the load, for a service that others call
+  move,     // likewise
   between,  // two requests of the load, or before its first
   setup,
   again,  // in a run that has already had a fault (second_faults.h)

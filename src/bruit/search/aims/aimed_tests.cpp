@@ -35,7 +35,7 @@ std::vector<std::size_t> positions_for(const HuntPlan& plan, const Pilot& pilot,
   std::vector<std::size_t> positions;
   std::uint32_t variants_max = 0;
   for (std::size_t i = 0; i < site.second.size(); ++i) {
-    if (!can_strike(plan, pilot, kind, site.first.place, site.second[i])) continue;
+    if (!can_strike(plan, pilot, kind, site.first, site.second[i])) continue;
     positions.push_back(i);
     variants_max = std::max(variants_max, variant_count(kind, site.second[i]));
   }
@@ -252,7 +252,7 @@ std::optional<HuntCase> aim_uniformly(const SearchSubject& subject, const Pilot&
   std::vector<const SiteMoments*> sites;
   for (const SiteMoments& site : pilot.moments) {
     if (site.first.place == place &&
-        can_strike(subject.plan(), pilot, kind, place, site.second.front())) {
+        can_strike(subject.plan(), pilot, kind, site.first, site.second.front())) {
       sites.push_back(&site);
     }
   }

@@ -171,7 +171,8 @@ Opening opening_tests(const SearchSubject& subject, const Pilot& pilot, Random& 
       if (site == pilot.moments.end()) continue;
       const StrikeMoment& moment = site->second.front();
       for (const FaultKind kind : applicable_faults(plan, pilot.test)) {
-        if (shape_of(kind) != shape || !can_strike(plan, pilot, kind, place, moment)) continue;
+        if (shape_of(kind) != shape || !can_strike(plan, pilot, kind, site->first, moment))
+          continue;
         if (std::vector<HuntCase>* const tests = list_for(kind, site->first)) {
           tests->push_back(strike(subject, pilot, {kind, site->first}, moment, random));
         }

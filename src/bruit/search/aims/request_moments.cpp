@@ -200,6 +200,7 @@ class RequestSurvey {
       add(StrikePlace::request, own, name, std::move(moment));
     };
     add_at(group, own, 0);
+    add(StrikePlace::burst, own, group, moment_at(own, is_first ? 0 : -1));
     std::set<std::string> calls;
     for (auto call = course.rbegin(); call != course.rend() && calls.size() < holds_per_request_max;
          ++call) {

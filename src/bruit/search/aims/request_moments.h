@@ -9,8 +9,8 @@
 
 namespace bruit::workbench {
 
-// Adds the sites of the places `request`, `pair` and `call`, and sets Pilot::unraced. `names` has
-// the services by host, including those that no fault strikes.
+// Adds the sites of the places `request`, `burst`, `pair` and `call`, and sets Pilot::unraced.
+// `names` has the services by host, including those that no fault strikes.
 void add_request_moments(Pilot& pilot, const Observations& seen,
                          const std::vector<std::string>& names);
 

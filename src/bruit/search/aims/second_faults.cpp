@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <ranges>
 
 #include "bruit/basics/sort_by.h"
 #include "bruit/search/aims/strike.h"
@@ -103,10 +104,18 @@ std::vector<HuntCase> SecondFaults::take_tests(const SearchSubject& subject, std
   const std::vector<FaultKind> kinds = second_kinds_of(subject.plan());
   sort_by(candidates_, &Candidate::rank);
   std::vector<HuntCase> tests;
+  const auto kinds_for = [&](std::uint32_t host) {
+    return std::vector(std::from_range, std::views::filter(kinds, [&](FaultKind kind) {
+                         return subject.plan().allows(kind, host);
+                       }));
+  };
+  std::erase_if(candidates_,
+                [&](const Candidate& each) { return kinds_for(each.event.host).empty(); });
   for (const auto& [parent, event, rank] : candidates_) {
-    if (kinds.empty() || tests.size() == count_max) break;
+    if (tests.size() == count_max) break;
+    const std::vector<FaultKind> allowed = kinds_for(event.host);
     const Duration at = event.at + (event.is_sync ? -strike_margin : strike_margin);
-    const Aim aim{.kind = kinds[turn_++ % kinds.size()],
+    const Aim aim{.kind = allowed[turn_++ % allowed.size()],
                   .site = {StrikePlace::again, parent->services[event.host]},
                   .delay = at - parent->test.scenario.faults.front().at};
     tests.push_back(strike(subject, *parent, aim, {at, {event.host}}, random));

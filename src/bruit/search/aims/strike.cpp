@@ -49,6 +49,10 @@ constexpr auto place_rows = std::to_array<PlaceRow>({
     {.name = "rest"},
     {.name = "quiet"},
     {.name = "series"},
+    {.name = "burst"},
+    {.name = "errors"},
+    {.name = "proxy", .outage = CrashLength::lasting},
+    {.name = "move"},
     {.name = "between"},
     {.name = "setup"},
     {.name = "again"},
@@ -136,8 +140,12 @@ class Striker {
       case FaultShape::whole:
         return disturb_whole_load();
       case FaultShape::segment:
-      case FaultShape::refusal:
+      case FaultShape::burst:
         return strike_segment();
+      case FaultShape::refusal:
+        return aim_.site.place == StrikePlace::errors ? refuse_requests() : strike_segment();
+      case FaultShape::move:
+        return take_down({.moves = true}, moment_.hosts, moment_.at, short_outages.back());
       case FaultShape::request:
         return aim_.site.place == StrikePlace::pair ? overlap() : strike_segment();
       case FaultShape::rest:
@@ -167,7 +175,14 @@ class Striker {
 
   std::vector<std::uint32_t> draw_crashing_hosts() {
     const bool are_all = row_.may_strike_replicas && random_.chance(0.5);
-    return are_all ? pilot_.hosts_of(pilot_.services[host()]) : moment_.hosts;
+    return are_all ? pilot_.hosts_of(pilot_.services[host()]) : without_spared(moment_.hosts);
+  }
+
+  // A replay strikes where its finding says, even if the file now spares all those hosts.
+  std::vector<std::uint32_t> without_spared(const std::vector<std::uint32_t>& hosts) const {
+    std::vector<std::uint32_t> rest = hosts;
+    std::erase_if(rest, [&](std::uint32_t each) { return !plan_.allows(aim_.kind, each); });
+    return rest.empty() ? hosts : rest;
   }
 
   Duration draw_outage() {
@@ -192,21 +207,37 @@ class Striker {
     Kill second{.cuts_power = first.cuts_power};
     if (aim_.site.place == StrikePlace::killed_sync) second = std::exchange(first, {});
     first.before_change = moment_.change;
+    first.is_behind_proxy = aim_.site.place == StrikePlace::proxy;
     const std::vector<std::uint32_t> hosts = draw_crashing_hosts();
     take_down(first, hosts, at, draw_outage());
     if (!draw_second_crash()) return;
     take_down(second, hosts, recovery_->load_after_crash(end_), time_unit(plan_));
   }
 
-  // Each failed call may use up something. A load between the outages would have none.
+  // Each failed call may use up something. A load between the outages would have none. No load
+  // precedes the series either: a later one may empty its database before it fails, and the check
+  // would then miss what the first has written.
   void crash_in_series() {
     constexpr Duration outage = short_outages.back();
     const Duration period =
         outage + quiet_time + std::chrono::ceil<std::chrono::seconds>(pilot_.load_length);
-    Duration at = std::chrono::ceil<std::chrono::seconds>(moment_.at);
-    for (std::size_t count = 0; count < outages_in_series; ++count, at += period) {
+    Duration at{};
+    for (std::size_t count = 0; count < series_length; ++count, at += period) {
       take_down({}, moment_.hosts, at, outage);
-      test_.scenario.faults.push_back({at, RunLoad{}});
+      if (count > 0) test_.scenario.faults.push_back({at, RunLoad{}});
+    }
+  }
+
+  // The errors begin with the first load, as those outages do.
+  void refuse_requests() {
+    const Duration period =
+        std::chrono::ceil<std::chrono::seconds>(pilot_.load_length) + std::chrono::seconds(1);
+    constexpr auto loads = static_cast<Duration::rep>(series_length);
+    for (const std::uint32_t each : moment_.hosts) {
+      add(RefuseRequests{each}, RefuseRequests{each, /*is_on=*/false}, {}, loads * period);
+    }
+    for (Duration::rep load = 1; load < loads; ++load) {
+      test_.scenario.faults.push_back({load * period, RunLoad{}});
     }
   }
 
@@ -252,7 +283,8 @@ class Striker {
   }
 
   void break_links() {
-    const auto [first, second] = std::minmax(moment_.hosts, moment_.peers);
+    const std::vector<std::uint32_t> peers = without_spared(moment_.peers);
+    const auto [first, second] = std::minmax(moment_.hosts, peers);
     const Links links{first, second, /*both_ways=*/true};
     const Duration end = moment_.at + long_outage;
     if (aim_.kind == FaultKind::partition)
@@ -274,6 +306,8 @@ class Striker {
       fault.replica = replica();
     } else if (aim_.kind == FaultKind::refuse) {
       fault = {fault.link, fault.number, StrikeSegment::Action::refuse};
+    } else if (aim_.kind == FaultKind::burst) {
+      fault = {fault.link, fault.number, StrikeSegment::Action::burst};
     }
     recovery_->load_during(pilot_.load_length, pilot_.load_length);
     test_.scenario.faults.push_back({{}, fault});
@@ -355,6 +389,7 @@ bool can_crash(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, StrikeP
     case StrikePlace::setup:  // A power cut would undo the first start, which few services sync.
       return kind == FaultKind::kill || !plan.syncs_first;
     case StrikePlace::series:
+    case StrikePlace::proxy:
       return kind == FaultKind::kill;
     case StrikePlace::whole:
     case StrikePlace::split:
@@ -365,6 +400,9 @@ bool can_crash(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, StrikeP
     case StrikePlace::call:
     case StrikePlace::rest:
     case StrikePlace::quiet:
+    case StrikePlace::burst:
+    case StrikePlace::errors:
+    case StrikePlace::move:
     case StrikePlace::between:
       return false;
     default:
@@ -380,6 +418,18 @@ bool can_break_disk(const Pilot& pilot, FaultKind kind, StrikePlace place,
   return place == StrikePlace::sync && (kind == FaultKind::disk_slow || moment.has_writes);
 }
 
+// A fault of a link strikes both its ends. One of the whole network strikes no service.
+bool is_target_spared(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, const Site& site,
+                      const StrikeMoment& moment) {
+  const auto allows = [&](std::uint32_t host) { return plan.allows(kind, host); };
+  if (site.place == StrikePlace::all) return std::ranges::count_if(moment.hosts, allows) < 2;
+  if (shape_of(kind) == FaultShape::link || shape_of(kind) == FaultShape::segment) {
+    return std::ranges::none_of(moment.hosts, allows) ||
+           (!moment.peers.empty() && std::ranges::none_of(moment.peers, allows));
+  }
+  return site.service != all_services && !std::ranges::all_of(pilot.hosts_of(site.service), allows);
+}
+
 }  // namespace
 
 std::string_view name_of(StrikePlace place) { return row_of_place(place).name; }
@@ -390,9 +440,11 @@ std::optional<StrikePlace> find_place(std::string_view name) {
   return static_cast<StrikePlace>(row - place_rows.begin());
 }
 
-bool can_strike(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, StrikePlace place,
+bool can_strike(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, const Site& site,
                 const StrikeMoment& moment) {
   using Place = StrikePlace;
+  if (plan.application && is_target_spared(plan, pilot, kind, site, moment)) return false;
+  const Place place = site.place;
   const auto is_at = [place](std::initializer_list<Place> places) {
     return std::ranges::contains(places, place);
   };
@@ -415,7 +467,11 @@ bool can_strike(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, Strike
     case FaultShape::request:
       return is_at({Place::request, Place::pair});
     case FaultShape::refusal:
-      return place == Place::call;
+      return is_at({Place::call, Place::errors});
+    case FaultShape::burst:
+      return place == Place::burst;
+    case FaultShape::move:
+      return place == Place::move;
     case FaultShape::quiet_cut:
       return place == Place::quiet;
     case FaultShape::rest:

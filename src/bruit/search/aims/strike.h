@@ -18,8 +18,9 @@ inline constexpr std::array<Duration, 2> short_outages{std::chrono::milliseconds
 std::string_view name_of(StrikePlace place);
 std::optional<StrikePlace> find_place(std::string_view name);
 
-// Whether a search aims this kind at such a moment of the pilot.
-bool can_strike(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, StrikePlace place,
+// Whether a search aims this kind at such a moment of the pilot. The key `faults` of a service
+// can forbid that.
+bool can_strike(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, const Site& site,
                 const StrikeMoment& moment);
 // How many forms the fault has there. A clock goes back or ahead. A full disk fails one call or
 // stays full, and in two further forms it cuts a long write short instead of refusing it. The

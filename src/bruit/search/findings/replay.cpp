@@ -1,6 +1,7 @@
 #include "bruit/search/findings/replay.h"
 
 #include <algorithm>
+#include <array>
 #include <memory>
 #include <span>
 #include <string>
@@ -147,9 +148,11 @@ HuntCase as_replayed(HuntCase test, const HuntPlan& plan) {
 std::uint32_t original_seed_count(const SavedFinding& finding) {
   if (const std::vector<Aim>& aims = finding.original.aims; !aims.empty()) {
     const StrikePlace place = aims.front().site.place;
-    const bool follows_load =
-        place == StrikePlace::rest || place == StrikePlace::quiet || place == StrikePlace::series;
-    return follows_load || place == StrikePlace::between ? aimed_after_load : aimed_strikes;
+    // These places have one moment, or a few that are alike.
+    constexpr std::array places{StrikePlace::rest,    StrikePlace::quiet,  StrikePlace::series,
+                                StrikePlace::between, StrikePlace::errors, StrikePlace::proxy,
+                                StrikePlace::move,    StrikePlace::burst};
+    return std::ranges::contains(places, place) ? aimed_after_load : aimed_strikes;
   }
   const std::uint32_t fails = finding.original_fails;
   return fails == 0 ? other_seed_count : (expected_failures * other_seed_count + fails - 1) / fails;

@@ -75,7 +75,7 @@ std::vector<FaultKind> faults_of_cluster(const SearchRequest& request) {
     const bool is_of_servers = row_of(kind).hosts == FaultHosts::sockets;
     if (!needs_sockets(kind) || (is_of_servers && has_server)) continue;
     throw FlagError("--kinds", fmt::format("{} needs an application{}. Use --app{}",
-                                           row_of(kind).name, is_of_servers ? " or a server" : "",
+                                           hunted_name(kind), is_of_servers ? " or a server" : "",
                                            is_of_servers ? " or --server" : ""));
   }
   return kinds;

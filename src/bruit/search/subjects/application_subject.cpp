@@ -67,11 +67,30 @@ void add_moments_of_services(Pilot& pilot, const Observations& seen,
   for (const std::string& service : pilot.ranked_services) {
     const std::vector<std::uint32_t> hosts =
         pilot.moments.at({StrikePlace::middle, service}).front().hosts;
-    pilot.moments[{StrikePlace::series, service}] = {
-        {pilot.load_length + std::chrono::seconds(1), hosts}};
+    pilot.moments[{StrikePlace::series, service}] = {{.hosts = hosts}};
     if (application.hosts[hosts.front()].is_volatile) continue;
     pilot.moments[{StrikePlace::quiet, service}] = {{pilot.load_length + quiet_time, hosts}};
     add_between_moments(pilot, seen, names, hosts.front());
+  }
+}
+
+// A dependency is a service that another one calls. All its replicas answer with errors, but only
+// the one of the opening has an outage.
+void add_moments_of_dependencies(Pilot& pilot, const Observations& seen) {
+  using Kind = PacketRecord::Kind;
+  for (const PacketRecord& packet : seen.packets) {
+    const std::string& service = pilot.services[packet.to];
+    if (service.empty() || pilot.services[packet.from].empty()) continue;
+    if (packet.kind == Kind::connect || packet.kind == Kind::datagram) {
+      const std::vector<StrikeMoment>& middle = pilot.moments.at({StrikePlace::middle, service});
+      pilot.moments.try_emplace({StrikePlace::move, service}, middle);
+      if (packet.kind == Kind::connect)
+        pilot.moments.try_emplace({StrikePlace::proxy, service}, middle);
+    } else if (packet.can_be_refused && !packet.precedes_load() &&
+               service != pilot.services[packet.from] &&
+               !pilot.moments.contains({StrikePlace::errors, service})) {
+      pilot.moments[{StrikePlace::errors, service}] = {{.hosts = pilot.hosts_of(service)}};
+    }
   }
 }
 
@@ -153,6 +172,7 @@ class ApplicationSubject final : public SearchSubject {
     add_rest_moments(pilot, seen, names);
     add_opening_moments(pilot, seen.packets);
     add_moments_of_services(pilot, seen, names, application());
+    add_moments_of_dependencies(pilot, seen);
     pilot.services = with_jobs;
     if (application().has_setup_faults) add_setup_moments(pilot, seen);
     return pilot;

@@ -18,7 +18,7 @@ Duration time_after(Time since, Time until) { return std::max(until, since) - si
 }  // namespace
 
 // During a stall each node probes the nodes that rank above it, whatever the load. A light load
-// therefore needs a capacity for that backlog. bench/README.md has the measurements.
+// therefore needs a capacity for that backlog. `measure.py overload` measures it.
 double ample_capacity(double steady_traffic, std::size_t node_count) {
   constexpr double traffic_factor = 5;
   constexpr double per_pair_of_nodes = 1;

@@ -487,7 +487,9 @@ void Engine::kill(const Kill& fault, Time now) {
   network_.set_down(fault.node, true);
   start_up_.forget(fault.node);
   if (fault.is_stop) return host_->terminate(fault.node, now);
+  if (fault.is_behind_proxy) host_->put_behind_proxy(fault.node, now);
   host_->kill(fault.node, fault.unsynced_kept, now);
+  if (fault.moves) host_->change_address(fault.node, now);
   if (fault.cuts_power) cut_power(fault, now);
 }
 

@@ -403,7 +403,8 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .name = "move",
      .hosts = Hosts::members,
      .group = Group::node,
-     .random = {.as = FaultKind::churn}},
+     .random = {.as = FaultKind::churn},
+     .hunted = {.as = FaultKind::new_address}},
     // Only schedules have the next four by themselves.
     {.kind = FaultKind::wipe, .name = "wipe", .hosts = Hosts::directories, .group = Group::node},
     {.kind = FaultKind::snapshot,
@@ -417,6 +418,17 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .hosts = Hosts::applications,
      .group = Group::node,
      .hunted = {.key = "between", .shape = Shape::hidden_outage}},
+    {.kind = FaultKind::burst,
+     .name = "burst",
+     .hosts = Hosts::applications,
+     .needs_peers = true,
+     .hunted = {.key = "burst", .effect = MessageEffect::duplicated, .shape = Shape::burst}},
+    // The move of a service includes its crash, whereas a member moves while it runs.
+    {.kind = FaultKind::new_address,
+     .name = "new-address",
+     .hosts = Hosts::applications,
+     .group = Group::node,
+     .hunted = {.key = "move", .name = "move", .shape = Shape::move, .keeps_writes = true}},
 }};
 
 consteval bool has_row_for_each_kind() {
@@ -450,6 +462,7 @@ struct StepOf {
   }
   FaultStep operator()(const Kill& kill) const {
     if (kill.is_stop) return {FaultKind::stop, Role::start};
+    if (kill.moves) return {FaultKind::new_address, Role::start};
     if (kill.loss.tear) return {FaultKind::torn_write, Role::start};
     if (kill.loss.undo > 0) return {FaultKind::lost_name, Role::start};
     return {kill.cuts_power ? FaultKind::power_cut : FaultKind::kill, Role::start};
@@ -494,7 +507,11 @@ struct StepOf {
   // Its crash and its restart are faults of their own.
   FaultStep operator()(const HideOutage&) const { return {FaultKind::between, Role::instant}; }
   FaultStep operator()(const RunLoad&) const { return {FaultKind::load, Role::instant}; }
+  FaultStep operator()(const RefuseRequests& refusal) const {
+    return {FaultKind::refuse, refusal.is_on ? Role::start : Role::end};
+  }
   FaultStep operator()(const StrikeSegment& strike) const {
+    if (strike.has_many_copies()) return {FaultKind::burst, Role::instant};
     if (strike.action == StrikeSegment::Action::refuse) return {FaultKind::refuse, Role::instant};
     return {strike.action == StrikeSegment::Action::late ? FaultKind::late : FaultKind::race,
             Role::instant};
@@ -624,6 +641,20 @@ std::vector<FaultKind> hunted_kinds() {
 std::vector<FaultKind> hunted_kinds_of_nodes() {
   std::vector<FaultKind> kinds = hunted_kinds();
   std::erase_if(kinds, needs_sockets);
+  return kinds;
+}
+
+std::optional<FaultKind> hunted_as(FaultKind kind) {
+  const HuntedFaults& hunted = row_of(kind).hunted;
+  return hunted.key.empty() ? hunted.as : kind;
+}
+
+// `all` lacks the faults of disks, because many programs that pass the others fail those.
+std::vector<FaultKind> hunted_kinds_in_set(std::string_view name) {
+  if (name == "disk") return {disk_kinds.begin(), disk_kinds.end()};
+  if (name != "all") return kinds_in_set(name);
+  std::vector<FaultKind> kinds = hunted_kinds_of_nodes();
+  std::erase_if(kinds, is_disk_kind);
   return kinds;
 }
 

@@ -57,7 +57,9 @@ enum class FaultShape : std::uint8_t {
   rest,
   refusal,
   quiet_cut,
-  hidden_outage
+  hidden_outage,
+  burst,
+  move
 };
 
 // What a row needs to draw one fault.
@@ -179,6 +181,10 @@ std::vector<FaultKind> kinds_in_set(std::string_view name);
 std::vector<FaultKind> hunted_kinds();
 // Those of them that need no sockets.
 std::vector<FaultKind> hunted_kinds_of_nodes();
+// The kind that a search generates for this one, if any.
+std::optional<FaultKind> hunted_as(FaultKind kind);
+// As kinds_in_set(), for --kinds. That also knows "disk".
+std::vector<FaultKind> hunted_kinds_in_set(std::string_view name);
 inline FaultShape shape_of(FaultKind kind) { return row_of(kind).hunted.shape; }
 // Whether the kind takes a node down and lets it restart.
 inline bool is_outage(FaultKind kind) {

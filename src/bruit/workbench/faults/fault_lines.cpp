@@ -227,9 +227,11 @@ class FaultReader {
       return Kill{.node = node(words[0]), .before_change = change_number(words[3])};
     }
     const bool keeps = words.size() == 3 && words[1] == "keeping";
-    expect(words.size() == 1 || keeps,
-           "kill NODE`, `kill NODE before change NUMBER` or `kill NODE keeping NUMBER");
-    Kill fault{.node = node(words[0])};
+    const bool has_proxy = words.size() == 3 && words[1] == "behind" && words[2] == "proxy";
+    const bool moves = words.size() == 3 && words[1] == "then" && words[2] == "move";
+    expect(words.size() == 1 || keeps || has_proxy || moves,
+           "kill NODE [before change NUMBER | keeping NUMBER | behind proxy | then move]");
+    Kill fault{.node = node(words[0]), .is_behind_proxy = has_proxy, .moves = moves};
     if (!keeps) return fault;
     if (words[2] == "all") {
       fault.unsynced_kept = Kill::all;
@@ -341,9 +343,33 @@ class FaultReader {
   }
 
   Fault refusal(Words words) {
-    expect(words.size() == segment_words, "refuse HOST -> HOST segment NUMBER");
+    if (words.size() == 1) return RefuseRequests{node(words[0])};
+    expect(words.size() == segment_words, "refuse HOST` or `refuse HOST -> HOST segment NUMBER");
     StrikeSegment strike = segment(words);
     strike.action = StrikeSegment::Action::refuse;
+    return strike;
+  }
+
+  Fault end_of_refusal(Words words) {
+    expect(words.size() == 1, "serve HOST");
+    return RefuseRequests{.node = node(words[0]), .is_on = false};
+  }
+
+  Fault burst(Words words) {
+    using Action = StrikeSegment::Action;
+    constexpr std::string_view form = "burst HOST -> HOST segment NUMBER [copies NUMBER] [in turn]";
+    expect(words.size() >= segment_words, form);
+    StrikeSegment strike = segment(words);
+    words = words.subspan(segment_words);
+    const std::optional<std::string_view> text = take_value(words, "copies");
+    if (text &&
+        (!number(*text, strike.copies) || strike.copies == 0 || strike.copies > burst_size_max)) {
+      fail(fmt::format(
+          "\"{}\" is not a valid number of copies; expected a whole number from 1 to {}", *text,
+          burst_size_max));
+    }
+    strike.action = take_phrase(words, "in", "turn") ? Action::in_turn : Action::burst;
+    expect(words.empty(), form);
     return strike;
   }
 
@@ -626,6 +652,8 @@ constexpr auto fault_keywords = std::to_array<FaultKeyword>({
     {"refuse", &FaultReader::refusal},
     {"load", &FaultReader::without_words<RunLoad>},
     {"between", &FaultReader::between},
+    {"serve", &FaultReader::end_of_refusal},
+    {"burst", &FaultReader::burst},
 });
 
 // Also takes the other name that the table of faults has for a keyword.

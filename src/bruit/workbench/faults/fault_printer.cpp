@@ -64,6 +64,8 @@ class Printer {
     if (kill.before_change > 0) target += fmt::format(" before change {}", kill.before_change);
     if (kill.cuts_power) return "power-cut " + target + text(kill.loss);
     std::string text = "kill " + target;
+    if (kill.is_behind_proxy) return text + " behind proxy";
+    if (kill.moves) return text + " then move";
     if (kill.unsynced_kept == 0) return text;
     if (kill.unsynced_kept == Kill::all) return text + " keeping all";
     return fmt::format("{} keeping {}", text, kill.unsynced_kept);
@@ -138,6 +140,10 @@ class Printer {
     std::string line =
         fmt::format("{} {} segment {}", row_of(strike).name, text(strike.link), strike.number);
     if (strike.action == Action::refuse) return line;
+    if (strike.has_many_copies()) {
+      return fmt::format("{} copies {}{}", line, strike.copies,
+                         strike.action == Action::in_turn ? " in turn" : "");
+    }
     if (strike.replica) line += " to " + names_[*strike.replica];
     if (strike.action == Action::copy_first) return line + " copy first";
     if (strike.action == Action::copy_last) return line + " copy last";
@@ -165,6 +171,9 @@ class Printer {
     return outage.expects_errors ? line + " expecting errors" : line;
   }
   std::string operator()(const RunLoad&) const { return "load"; }
+  std::string operator()(const RefuseRequests& refusal) const {
+    return (refusal.is_on ? "refuse " : "serve ") + names_[refusal.node];
+  }
   std::string operator()(const FragmentSegments& fault) const {
     return fault.link ? "fragment " + text(*fault.link) : "fragment";
   }

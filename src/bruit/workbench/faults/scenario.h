@@ -76,9 +76,11 @@ enum class FaultKind : std::uint8_t {
   snapshot,
   load,
   sync,
-  between
+  between,
+  burst,
+  new_address
 };
-inline constexpr std::size_t fault_kind_count = static_cast<std::size_t>(FaultKind::between) + 1;
+inline constexpr std::size_t fault_kind_count = static_cast<std::size_t>(FaultKind::new_address) + 1;
 
 // Nodes drop messages by a grudge, until the partition is healed or replaced.
 struct StartPartition {
@@ -136,6 +138,10 @@ struct Kill {
   // If set, the program runs on until it is about to make this one of its next calls that change a
   // file, counted from 1. The crash comes at the node's next Restart at the latest.
   std::uint32_t before_change = 0;
+  // These two need an application, and exclude all the other fields but `node`. Until the service
+  // listens on its ports again, they accept each connection and close it at once.
+  bool is_behind_proxy = false;
+  bool moves = false;  // The host gets another address, and its names follow.
   friend bool operator==(const Kill&, const Kill&) = default;
 };
 // It begins anew, in another incarnation, with its journal or with nothing. Nothing happens if it
@@ -261,7 +267,8 @@ using Fault = std::variant<StartPartition, StopPartition, CutLinks, MendLinks, S
                            HoldMessage, ReleaseMessage, Join, Leave, Left, RemoveMember, MoveNode,
                            SetLinkRate, StepClock, Suspend, TakeSnapshot, RestoreBackup,
                            RevertMemory, CloneDisk, SetPreemption, SyncDisks, SetCapacity,
-                           StrikeSegment, FragmentSegments, RepeatLoad, OverlapRequests, RunLoad, HideOutage>;
+                           StrikeSegment, FragmentSegments, RepeatLoad, OverlapRequests, RunLoad, HideOutage,
+                           RefuseRequests>;
 
 // When `setup` passes depends on the faults that strike it. So a fault before the load of an
 // application has the time `setup_origin` plus its time since the start of the run. Such faults

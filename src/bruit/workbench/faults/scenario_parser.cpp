@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <type_traits>
 #include <utility>
 #include <set>
@@ -15,6 +16,7 @@
 #include "bruit/text/read_number.h"
 #include "bruit/text/typed_text.h"
 #include "bruit/workbench/faults/fault_lines.h"
+#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/schedule_words.h"
 
 namespace bruit::workbench {
@@ -132,20 +134,35 @@ class ScenarioParser {
   void add_fault(Duration at, Words words) {
     scenario_.faults.push_back({at, in_line([&] { return read_fault(words, context_); })});
     const Fault& fault = scenario_.faults.back().fault;
-    if (row_of(fault).hosts != FaultHosts::applications) return;
-    expect_application(words[0]);
-    if (at < Duration::zero()) fail(fmt::format("`{}` concerns the load. Remove `setup`", words[0]));
-    const FaultKind kind = row_of(fault).kind;
-    const FaultKind rival = kind == FaultKind::race ? FaultKind::between : FaultKind::race;
-    if ((kind == FaultKind::race || kind == FaultKind::between) && single_kinds_.contains(rival)) {
-      fail("`between` holds a reply, and so do `race` and `overlap`; a test can have only one");
+    if (is_one_of<MoveNode>(fault) && bounds_.workload == Workload::application) {
+      fail(fmt::format("a service moves while it is down; write `kill {0} then move`, and later "
+                       "`restart {0}`", words[1]));
     }
-    if (std::holds_alternative<HideOutage>(fault) && at > Duration::zero()) {
+    if (const auto* const kill = std::get_if<Kill>(&fault)) {
+      if (kill->is_behind_proxy) expect_application("behind proxy");
+      if (kill->moves) expect_application("then move");
+    } else if (row_of(fault).hosts == FaultHosts::applications) {
+      check_fault_of_load(scenario_.faults.back(), words[0]);
+    }
+  }
+
+  void check_fault_of_load(const TimedFault& timed, std::string_view word) {
+    expect_application(word);
+    if (timed.precedes_load()) fail(fmt::format("`{}` concerns the load. Remove `setup`", word));
+    if (is_one_of<HideOutage>(timed.fault) && timed.at > Duration::zero()) {
       fail("`between` counts the requests from the start of the load; give it the time 0s");
     }
-    if (kind == FaultKind::load || single_kinds_.insert(kind).second) return;
-    fail(fmt::format("{} is given twice; a test can have only one",
-                     kind == FaultKind::race ? "`race` or `overlap`" : fmt::format("`{}`", words[0])));
+    if (is_one_of<RunLoad, RefuseRequests>(timed.fault)) return;
+    constexpr std::array holding_kinds{FaultKind::race, FaultKind::burst, FaultKind::between};
+    const FaultKind kind = row_of(timed.fault).kind;
+    if (!single_kinds_.insert(kind).second) {
+      fail(fmt::format("{} is given twice; a test can have only one",
+                       kind == FaultKind::race ? "`race` or `overlap`" : fmt::format("`{}`", word)));
+    }
+    const auto is_given = [this](FaultKind each) { return single_kinds_.contains(each); };
+    if (std::ranges::count_if(holding_kinds, is_given) > 1) {
+      fail("`between` holds a reply, and so do `race`, `overlap` and `burst`; a test can have only one");
+    }
   }
 
   void expect_application(std::string_view word) const {

@@ -57,6 +57,7 @@ class ApplicationJudge : ApplicationFindings {
     if (!early_end || record.checks.size() == application.check_attempts) judge_check();
     judge_segments(*this);
     judge_hidden_outage(*this);
+    judge_move(*this);
     judge_storms();
     note_missed_changes();
     if (early_end) add_early_end(*std::move(early_end));
@@ -229,6 +230,7 @@ class ApplicationJudge : ApplicationFindings {
 
   void judge_check() {
     if (record.checks.empty()) {
+      if (has_quoted_load_ && faults.empty()) return;  // StepRules has omitted it.
       add(finding_kinds::unchecked_history, Severity::doubt, {"The check did not run."});
       return;
     }

@@ -218,6 +218,8 @@ std::string FaultStory::describe_effect(const Fault& fault) const {
       Match{[&](const Kill& kill) {
               const int signal = options_.environment.application->hosts[kill.node].stop_signal();
               if (kill.is_stop) return host + " was stopped with " + name_of_signal(signal);
+              if (kill.moves) return host + " got another address at a crash";
+              if (kill.is_behind_proxy) return host + " was killed behind a proxy";
               return host + (kill.cuts_power ? " lost power" : " was killed");
             },
             [&](const Pause&) { return host + " was paused"; },
@@ -313,6 +315,12 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
               .at = at,
               .host = node_of(fault),
               .service = service_struck_by(fault)};
+  if (const auto* const kill = std::get_if<Kill>(&fault);
+      kill != nullptr && kill->is_behind_proxy) {
+    entry.detail +=
+        " Until it listened again, its ports accepted each connection and closed it at "
+        "once, as a proxy without a backend does.";
+  }
   const auto add_packet = [&](std::string_view when, const PacketRecord& packet) {
     entry.moment += fmt::format(" {} {}", when, name(packet));
     entry.detail += describe_words_of(packet, seen);
@@ -403,7 +411,7 @@ std::vector<FaultStory::Entry> FaultStory::entries(const ApplicationRecord& reco
     const std::optional<HiddenOutageRecord>& outage = record.hidden_outage;
     // The entry of a hidden outage tells of its crash.
     if (outage && outage->crashed == stretch.from && is_one_of<Kill>(stretch.fault)) continue;
-    if (!needs_sockets(step_of(stretch.fault).kind)) {
+    if (is_one_of<Kill>(stretch.fault) || !needs_sockets(step_of(stretch.fault).kind)) {
       all.push_back(describe(i, record, of_load, seen));
     } else if (std::optional<Entry> entry = segments.describe(stretch.fault, stretch.from)) {
       all.push_back(*std::move(entry));

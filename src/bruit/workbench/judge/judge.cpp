@@ -611,7 +611,7 @@ std::vector<std::string> violation_kind_names() {
                                       kinds::clean_exit,       kinds::dead_service,
                                       kinds::idle_connection,  kinds::storm,
                                       kinds::check_repeated,   kinds::unanswered_request,
-                                      kinds::volatile_state}) {
+                                      kinds::volatile_state,   kinds::stale_address}) {
     names.emplace_back(kind);
   }
   for (std::size_t i = 0; i < txn::anomaly_count; ++i) {
@@ -628,7 +628,7 @@ std::vector<std::string> warning_kind_names() {
   for (const std::string_view kind :
        {kinds::load_failed, kinds::service_exit, kinds::clean_exit, kinds::dead_service,
         kinds::idle_connection, kinds::storm, kinds::check_repeated, kinds::unanswered_request,
-        kinds::volatile_state}) {
+        kinds::volatile_state, kinds::stale_address}) {
     names.emplace_back(kind);
   }
   return names;

@@ -16,6 +16,11 @@ const HideOutage* hidden_outage_of(const ApplicationFindings& verdict) {
   return scenario == nullptr ? nullptr : find_fault<HideOutage>(*scenario);
 }
 
+std::string remedy_if_volatile(const std::string& service) {
+  return fmt::format("If {} may forget that, add volatile = true to its table in bruit.toml.",
+                     service);
+}
+
 // A search shows one line for all findings of a kind that have the same message.
 void add_outage_remark(ApplicationFindings& verdict, std::string_view kind, Severity severity,
                        const std::string& reason) {
@@ -63,9 +68,7 @@ std::string evidence_of_outage(const ApplicationFindings& verdict) {
         "subscribes again.",
         wait, host);
   }
-  const std::string remedy =
-      fmt::format("If {} may forget that, add volatile = true to its table in bruit.toml.",
-                  verdict.application.hosts[index].service);
+  const std::string remedy = remedy_if_volatile(verdict.application.hosts[index].service);
   if (outage->cause == Cause::early_reply) {
     return fmt::format(
         "It passes if {0} is killed {1} s later, so {0} stores or finishes this only after the "
@@ -107,10 +110,8 @@ void judge_hidden_outage(ApplicationFindings& verdict) {
     add_outage_remark(verdict, kind, Severity::note, reason);
   };
   const std::string& service = verdict.application.hosts[fault->host].service;
-  const std::string choice = fmt::format(
-      "If that state must survive a restart, store it. If {} may forget it, add volatile = true to "
-      "its table in bruit.toml.",
-      service);
+  const std::string choice =
+      "If that state must survive a restart, store it. " + remedy_if_volatile(service);
   const auto wait = std::chrono::round<std::chrono::seconds>(outage->long_wait).count();
   switch (outage->cause) {
     case Cause::noticed:

@@ -218,7 +218,7 @@ void judge_segments(ApplicationFindings& verdict) {
     verdict.add(
         finding_kinds::missed_segment, Severity::note,
         {"A fault at a segment had no effect. Its link had fewer segments during the load, or the "
-         "segment lacked the HTTP request that a race, an overlap or a refusal needs."});
+         "segment lacked the HTTP request that a race, an overlap, a burst or a refusal needs."});
   }
   if (record.is_rest_cut_short && record.first_load && record.load) {
     verdict.add(

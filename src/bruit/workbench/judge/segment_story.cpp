@@ -276,6 +276,54 @@ FaultStory::Entry SegmentStory::describe_overlap(const OverlapRequests& overlap,
           .may_fail_load = false};
 }
 
+FaultStory::Entry SegmentStory::describe_burst(const StrikeSegment& strike,
+                                               const PacketRecord& packet) const {
+  const auto& [original, copies] = seen_.segments.burst.value();
+  const std::uint32_t server = server_of(original, packet.to);
+  std::map<std::string, std::size_t> counts;
+  for (const LoadRequest& copy : copies) ++counts[reply_in_words(copy)];
+  std::vector<std::string> replies;
+  replies.reserve(counts.size());
+  for (const auto& [reply, count] : counts)
+    replies.push_back(fmt::format("{} got {}", count, reply));
+  const bool is_together = strike.action == StrikeSegment::Action::burst;
+  return {.moment = fmt::format("the request \"{}\" to {} was sent {} times {}", original.label,
+                                options_.load.nodes[server], copies.size() + 1,
+                                is_together ? "at once" : "in turn"),
+          .detail = fmt::format(
+              "bruit sent {} of that request {}. The original got {}. Of the copies, {}.{}",
+              count_of(copies.size(), "copy", "copies"), at_time(packet.sent),
+              reply_in_words(original), enumerate(replies),
+              is_together ? " If the test passes with fewer copies, look for a pool or a queue "
+                            "that so many requests use up."
+                          : ""),
+          .at = load_began_ + packet.sent,
+          .service = options_.environment.application->hosts[server].service,
+          .conjunction = "when"};
+}
+
+FaultStory::Entry SegmentStory::describe_errors(std::uint32_t host, Time at) const {
+  const std::string& name = options_.load.nodes[host];
+  const auto first = std::ranges::find_if(seen_.packets, [&](const PacketRecord& each) {
+    return each.is_lost && each.can_be_refused && each.to == host && load_began_ + each.sent >= at;
+  });
+  const std::size_t loads = 1 + record_.further_loads.size();
+  return {
+      .moment = fmt::format("{} answered each request with an error{}", name,
+                            loads > 1 ? fmt::format(" during {} loads", loads) : ""),
+      .detail = fmt::format(
+          "bruit began {} to answer the other services in the place of {}, as an overloaded "
+          "service does: with status 503 in HTTP, LOADING in Redis, or an error in "
+          "PostgreSQL.{}{}",
+          at_time(at - load_began_), name,
+          first == seen_.packets.end() ? "" : " The first error was for " + name_of(*first) + ".",
+          loads > 1 ? " If the test passes with fewer loads, look for something that each "
+                      "error uses up, such as a connection that is not returned to its pool."
+                    : ""),
+      .at = at,
+      .service = options_.environment.application->hosts[host].service};
+}
+
 // What the load was told meanwhile mostly shows whether the caller has noticed the refusal.
 FaultStory::Entry SegmentStory::describe_refusal(const PacketRecord& packet) const {
   std::string told;
@@ -357,6 +405,8 @@ std::optional<FaultStory::Entry> SegmentStory::describe_outage(const HideOutage&
 std::optional<FaultStory::Entry> SegmentStory::describe(const Fault& fault, Time at) {
   if (const auto* const outage = std::get_if<HideOutage>(&fault)) return describe_outage(*outage);
   if (const auto* const repeat = std::get_if<RepeatLoad>(&fault)) return describe_rest(*repeat);
+  if (const auto* const errors = std::get_if<RefuseRequests>(&fault))
+    return describe_errors(errors->node, at);
   if (const auto* const parts = std::get_if<FragmentSegments>(&fault)) {
     return FaultStory::Entry{
         .moment = fmt::format("the data {} arrived in parts",
@@ -378,6 +428,7 @@ std::optional<FaultStory::Entry> SegmentStory::describe(const Fault& fault, Time
   const std::optional<PacketRecord> packet = take_struck(strike.link, at, /*is_lost=*/is_refusal);
   if (!packet) return std::nullopt;
   if (is_refusal) return describe_refusal(*packet);
+  if (strike.has_many_copies()) return describe_burst(strike, *packet);
   return strike.action == StrikeSegment::Action::late ? describe_late(strike, *packet)
                                                       : describe_race(strike, *packet);
 }

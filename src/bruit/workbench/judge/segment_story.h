@@ -1,5 +1,5 @@
-// SegmentStory: tells a late or a fragmented segment, a race, a refusal, a rest and a hidden outage
-// by what they have met.
+// SegmentStory: tells a late or a fragmented segment, a race, a burst, a refusal, a rest and a
+// hidden outage by what they have met.
 #pragma once
 
 #include <cstddef>
@@ -41,7 +41,9 @@ class SegmentStory {
   FaultStory::Entry describe_race(const StrikeSegment& strike, const PacketRecord& packet) const;
   FaultStory::Entry describe_overlap(const OverlapRequests& overlap,
                                      const PacketRecord& packet) const;
+  FaultStory::Entry describe_burst(const StrikeSegment& strike, const PacketRecord& packet) const;
   FaultStory::Entry describe_refusal(const PacketRecord& packet) const;
+  FaultStory::Entry describe_errors(std::uint32_t host, Time at) const;
   std::optional<FaultStory::Entry> describe_outage(const HideOutage& fault) const;
   std::optional<FaultStory::Entry> describe_rest(const RepeatLoad& repeat) const;
 

@@ -125,6 +125,34 @@ void judge_exits(ApplicationFindings& verdict) {
   }
 }
 
+void judge_move(ApplicationFindings& verdict) {
+  const auto is_consequence = [&](const Verdict::Finding& each) {
+    return each.severity == Severity::violation &&
+           verdict.record.failures_by_move.contains(each.kind);
+  };
+  const auto first = std::ranges::find_if(verdict.findings, is_consequence);
+  if (first == verdict.findings.end()) return;
+  Verdict::Finding finding = *first;
+  std::erase_if(verdict.findings, is_consequence);
+  finding.kind = finding_kinds::stale_address;
+  finding.severity = verdict.severity_of(finding.kind);
+  const std::optional<std::uint32_t> client = verdict.record.stale_client;
+  const std::string remedy =
+      client ? fmt::format(
+                   "That does not happen if the address stays, and {0} still tried the old "
+                   "one. Unless your addresses never change, let {0} resolve the name for "
+                   "each new connection.",
+                   verdict.hosts[*client])
+             : "That does not happen if the address stays. Unless your addresses never change, let "
+               "the services use names, and store no address.";
+  if (finding.severity == Severity::warning) {
+    finding.text = {fmt::format("{} {}", finding.text.front(), remedy)};
+  } else {
+    finding.text.insert(finding.text.begin() + 1, remedy);
+  }
+  verdict.findings.push_back(std::move(finding));
+}
+
 void note_restarts(ApplicationFindings& verdict) {
   std::vector<std::string> parts;
   parts.reserve(verdict.record.exits.size());

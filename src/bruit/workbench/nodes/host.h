@@ -112,6 +112,9 @@ class Host {
   // As Kill::is_stop and Kill::before_change, which only programs in virtual time get.
   virtual void terminate(std::uint32_t node, Time now) { kill(node, 0, now); }
   virtual void halt_before_change(std::uint32_t /*node*/, std::uint32_t /*change*/) {}
+  // As Kill::is_behind_proxy and Kill::moves. The first precedes kill(), and the second follows it.
+  virtual void put_behind_proxy(std::uint32_t /*node*/, Time /*now*/) {}
+  virtual void change_address(std::uint32_t /*node*/, Time /*now*/) {}
   // Precedes restart(). Returns true if the node is still shutting down, and
   // HostContext::restart_stopped() then follows.
   virtual bool defers_restart(std::uint32_t /*node*/) { return false; }

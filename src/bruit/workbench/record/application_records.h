@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -198,7 +199,10 @@ struct ApplicationRecord {
   AbandonedRequests abandoned{};
   std::vector<UnansweredRequest> unanswered{};  // as run_request_controls() returns them
   std::optional<HiddenOutageRecord> hidden_outage{};
-  bool has_interrupted_control = false;  // of the previous two fields
+  std::optional<std::uint32_t> stale_client{};  // that has last used the former address of a host
+  // The kinds of finding that the test has only because a host has moved (runs/move_control.h).
+  std::set<std::string_view> failures_by_move{};
+  bool has_interrupted_control = false;  // of `unanswered`, `hidden_outage` or `failures_by_move`
   std::vector<ServiceExits> exits{};     // of the hosts that had any
   std::vector<AssertionRecord> assertions{};
   std::uint64_t uncounted_assertions = 0;   // beyond the limit; none of them was violated

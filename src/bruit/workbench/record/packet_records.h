@@ -48,6 +48,7 @@ struct PacketRecord {
   std::uint32_t statement = 0;
   bool is_part = false;  // It belongs to a statement that another segment executes.
   bool begins_http_request = false;
+  bool can_be_refused = false;  // It begins a request in a protocol that RefuseRequests knows.
 
   // The last reply to `setup` can arrive at the very instant at which the load begins.
   bool precedes_load() const { return at <= core::Duration::zero(); }
@@ -115,10 +116,16 @@ struct SegmentObservations {
     std::uint64_t held = 0;  // the order of the segment that was delayed meanwhile, or 0
   };
 
+  struct Burst {
+    LoadRequest original;
+    std::vector<LoadRequest> copies{};
+  };
+
   std::vector<LoadRequest> requests{};  // the first ones
   // For each StrikeSegment and OverlapRequests: the order of its segment, or 0 if it met none.
   std::vector<std::uint64_t> struck{};
   std::optional<Race> race{};
+  std::optional<Burst> burst{};
   // From a server to a client, for each idle connection that the server has closed during a rest.
   std::vector<HostLink> closing_links{};
   // From the sender of the first request that met a forgotten or a closed connection.

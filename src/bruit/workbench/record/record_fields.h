@@ -91,6 +91,7 @@ void each_field(Of<PacketRecord> auto& value, auto& field) {
   field("statement", value.statement);
   field("is_part", value.is_part);
   field("begins_http_request", value.begins_http_request);
+  field("can_be_refused", value.can_be_refused);
 }
 
 void each_field(Of<HostLink> auto& value, auto& field) {
@@ -121,10 +122,16 @@ void each_field(Of<SegmentObservations::Race> auto& value, auto& field) {
   field("held", value.held);
 }
 
+void each_field(Of<SegmentObservations::Burst> auto& value, auto& field) {
+  field("original", value.original);
+  field("copies", value.copies);
+}
+
 void each_field(Of<SegmentObservations> auto& value, auto& field) {
   field("requests", value.requests);
   field("struck", value.struck);
   field("race", value.race);
+  field("burst", value.burst);
   field("closing_links", value.closing_links);
   field("stale_link", value.stale_link);
 }

@@ -62,6 +62,7 @@ inline constexpr std::string_view dead_service = "dead-service";
 inline constexpr std::string_view server_error = "server-error";
 inline constexpr std::string_view unanswered_request = "unanswered-request";
 inline constexpr std::string_view volatile_state = "volatile-state";
+inline constexpr std::string_view stale_address = "stale-address";
 inline constexpr std::string_view lost_session = "lost-session";
 inline constexpr std::string_view void_outage = "void-outage";
 inline constexpr std::string_view idle_connection = "idle-connection";

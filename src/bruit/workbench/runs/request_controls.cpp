@@ -114,7 +114,8 @@ std::vector<UnansweredRequest> run_request_controls(const TestOptions& options,
     }
     if (shapes.size() > controlled_kinds_max) break;
     // A server that serves one connection at a time answers bruit's own only after the load.
-    const Time since = std::max(request.sent, seen.segments.race ? record.load->ended : *healed);
+    const bool has_own_requests = seen.segments.race || seen.segments.burst;
+    const Time since = std::max(request.sent, has_own_requests ? record.load->ended : *healed);
     if (!controls.is_answered_without_faults(request)) continue;
     std::optional<UnansweredRequest> hung = controls.keep_open(request, since);
     if (!hung) continue;

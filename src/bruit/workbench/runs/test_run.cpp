@@ -11,6 +11,7 @@
 #include "bruit/workbench/runs/check_control.h"
 #include "bruit/workbench/runs/conclusion.h"
 #include "bruit/workbench/runs/endless_retries.h"
+#include "bruit/workbench/runs/move_control.h"
 #include "bruit/workbench/runs/outage_controls.h"
 #include "bruit/workbench/runs/repeat_check.h"
 #include "bruit/workbench/runs/request_controls.h"
@@ -51,6 +52,7 @@ void run_load_controls(const Engine& engine, VirtualTimeReport& report, const Co
       run_request_controls(engine.options(), record, report.seen, engine.started_at(), runs);
   record.has_interrupted_control = runs.is_interrupted() && !record.abandoned.all.empty();
   run_outage_controls(engine.options(), record, report.seen, runs);
+  run_move_control(engine.options(), record, runs);
 }
 
 }  // namespace

@@ -114,12 +114,22 @@ Duration longest_step_of(const TestOptions& options) {
                       application.time_to_recover() + last_starts);
 }
 
+// Without faults, a failed load decides the test. The check of a control must still run, because a
+// search compares its words.
+bool would_check_repeat_failure(const TestOptions& options) {
+  const Application& application = *options.environment.application;
+  return application.load.text == application.check.text &&
+         application.flags == ApplicationFlags() &&
+         (options.faults.scenario == nullptr || options.faults.scenario->faults.empty());
+}
+
 }  // namespace
 
 // The host replies by itself, so the client never gives up.
 StepRules::StepRules(const TestOptions& options)
     : timeout_(longest_step_of(options) + client_timeout),
-      check_waits_(options.environment.application->check_waits) {}
+      check_waits_(options.environment.application->check_waits),
+      needs_passed_load_(would_check_repeat_failure(options)) {}
 
 Turn StepRules::next(Random& /*random*/, std::span<const std::uint32_t> /*free_workers*/) {
   return {.operation = listed({}), .worker = {}, .is_last = true};
@@ -132,11 +142,12 @@ Operation StepRules::listed(const Invocation& /*invocation*/) {
 std::optional<FinalOperation> StepRules::final_operation(std::uint32_t /*worker*/,
                                                          std::uint32_t step, Duration /*elapsed*/,
                                                          Random& /*random*/) {
-  if (has_check_passed_ || step >= check_waits_.size()) return std::nullopt;
+  if (has_check_passed_ || needs_passed_load_ || step >= check_waits_.size()) return std::nullopt;
   return FinalOperation{{.f = to_string(Step::check), .value = Nil{}}, check_waits_[step]};
 }
 
 bool StepRules::go_on(std::uint32_t /*worker*/, Operation& operation, OpValue& /*value*/) {
+  needs_passed_load_ = false;
   has_check_passed_ = operation.f == to_string(Step::check);
   return false;
 }

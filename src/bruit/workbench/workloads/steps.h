@@ -24,6 +24,7 @@ class StepRules final : public WorkloadRules {
  private:
   Duration timeout_;
   std::vector<Duration> check_waits_;
+  bool needs_passed_load_;  // The check does not run while this is set.
   bool has_check_passed_ = false;
 };
 

@@ -398,7 +398,7 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
   for (const FaultKind kind : untried_kinds(progress, plan))
     untried.emplace_back(hunted_name(kind));
   whole["untried"] = std::move(untried);
-  if (plan.application) whole["application"] = rounds_json(progress);
+  if (plan.application) whole["application"] = rounds_json(progress, plan);
   add_stages_and_passes(progress, whole);
   if (result.find) add(*result.find, progress, whole);
   return whole;

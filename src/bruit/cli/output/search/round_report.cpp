@@ -1,23 +1,22 @@
 #include "bruit/cli/output/search/round_report.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <boost/json/array.hpp>
 #include <chrono>
 #include <cmath>
-#include <numeric>
 #include <ranges>
 #include <set>
-#include <span>
 #include <utility>
 #include <vector>
 
 #include "bruit/basics/phrases.h"
 #include "bruit/cli/output/search/summary_report.h"
-#include "bruit/core/duration.h"
 #include "bruit/search/planning/planning.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/record/verdict.h"
 
 namespace bruit::cli {
@@ -38,144 +37,106 @@ std::pair<std::uint64_t, std::uint64_t> course_of(SearchStage stage, const HuntP
   return {counts.planned, std::min(counts.planned, counts.tests)};
 }
 
-std::string describe_stages(const HuntProgress& progress, std::span<const SearchStage> stages) {
-  std::vector<std::string> finished;
-  std::vector<std::string> open;
-  std::string empty;
-  for (const SearchStage stage : stages) {
-    const auto [planned, ended] = course_of(stage, progress);
-    const std::string_view name = names_of(stage).text;
-    if (planned == 0) {
-      empty += fmt::format("No test was planned for {}.\n", name);
-    } else if (ended >= planned) {
-      finished.push_back(fmt::format("{} ({})", name, count_of(ended, "test")));
-    } else {
-      const bool is_bound = (stage == SearchStage::again && ended == 0) ||
-                            (stage == SearchStage::races && progress.rounds.has_rival_segments);
-      open.push_back(
-          fmt::format("{} ({} of {}{})", name, ended, is_bound ? "up to " : "", planned));
-    }
-  }
-  const auto line = [](std::string_view heading, const std::vector<std::string>& names) {
-    if (names.empty()) return std::string();
-    return fmt::format("{}: {}.\n", heading, workbench::enumerate(names, names.size()));
-  };
-  return line("Finished", finished) + line("Not finished", open) + empty;
-}
-
-std::string describe_unselected_kinds(const workbench::HuntPlan& plan) {
+std::vector<std::string> unselected_kinds(const workbench::HuntPlan& plan) {
   std::vector<std::string> names;
   for (const workbench::FaultKind kind : workbench::hunted_kinds()) {
     const bool is_possible = !plan.application->is_command() || can_strike_command(kind);
     if (is_possible && !plan.allows(kind)) names.push_back(hunted_name(kind));
   }
-  if (names.empty()) return {};
-  return fmt::format("Not selected (see --kinds): {}.\n",
-                     workbench::enumerate(names, names.size()));
+  return names;
 }
 
-std::string describe_load_of_command(const RoundProgress& rounds, bool is_finished) {
-  std::string text = fmt::format(
-      "Without faults, the load has {} a file. ",
-      count_of(rounds.disk_calls, "call that changes or syncs", "calls that change or sync"));
-  if (!is_finished) return text;
-  const auto is_whole = [](const auto& each) { return each.struck == each.all; };
-  return text +
-         (std::ranges::all_of(rounds.reach, is_whole)
-              ? "The search injected its faults at each.\n"
-              : fmt::format("The search finished {}.\n", count_of(rounds.finished, "round")));
+bool has_left_out_moments(const RoundProgress& rounds) {
+  return std::ranges::any_of(rounds.reach, [](const auto& each) { return each.struck < each.all; });
 }
 
-std::string describe_reach(const RoundProgress& rounds) {
-  std::vector<std::string> parts;
-  for (const auto& [what, struck, all] : rounds.reach) {
-    if (struck < all) parts.push_back(fmt::format("{} of {} {}", all - struck, all, what));
+// One line.
+std::string describe_course(const HuntProgress& progress, const workbench::HuntPlan& plan) {
+  const RoundProgress& rounds = progress.rounds;
+  const bool is_command = plan.application->is_command();
+  const std::string load =
+      is_command ? fmt::format("Without faults, the load has {} a file. ",
+                               count_of(rounds.disk_calls, "call that changes or syncs",
+                                        "calls that change or sync"))
+                 : "";
+  if (progress.runs < rounds.size) {
+    return fmt::format("{}The search ended within its first round, which has up to {}{}.\n", load,
+                       count_of(rounds.size, "test"),
+                       plan.divides_rounds() ? " in this shard" : "");
   }
-  std::string text;
-  if (!parts.empty()) {
-    text = fmt::format("Left out: {}. Later rounds continue there, with --tests or --for.\n",
-                       workbench::enumerate(parts));
+  if (is_command && !plan.divides_rounds() && !has_left_out_moments(rounds)) {
+    return load + "The search injected its faults at each.\n";
   }
-  if (!rounds.has_omitted_packets) return text;
-  return text +
-         fmt::format("No fault aims at the packets after the first {}. Try a shorter load.\n",
-                     workbench::recorded_packets_max);
+  return fmt::format("{}The search finished {}{}.\n", load,
+                     plan.divides_rounds() ? "this shard's part of " : "",
+                     count_of(std::max<std::uint64_t>(1, rounds.finished), "round"));
 }
 
+// One line.
+std::string describe_next_step(const HuntProgress& progress, const workbench::HuntPlan& plan) {
+  using workbench::FaultKind;
+  const RoundProgress& rounds = progress.rounds;
+  if (progress.runs < rounds.size) return "To finish the round, omit --tests and --for.\n";
+  std::vector<std::string> steps;
+  if (has_left_out_moments(rounds) || (plan.allows(FaultKind::late) && rounds.has_rival_segments)) {
+    steps.push_back(fmt::format("--tests {} for other moments and orders", 2 * progress.runs));
+  }
+  if (rounds.disk_calls > 0 && !plan.allows(FaultKind::power_cut) &&
+      std::ranges::none_of(plan.faults, workbench::is_disk_kind)) {
+    steps.emplace_back("--kinds power-cut,disk for failing disks");
+  } else if (!unselected_kinds(plan).empty()) {
+    steps.emplace_back("--kinds for other faults");
+  }
+  if (steps.empty()) return {};
+  return fmt::format("To search further, use {}.\n", fmt::join(steps, ", or "));
+}
+
+// A pair whose second request needs the first reply cannot race, so nothing is missed there.
 std::string describe_unraced(const RoundProgress& rounds) {
-  const auto& [too_large, kinds, pairs, dependent_pairs] = rounds.unraced;
+  const workbench::UnracedRequests& unraced = rounds.unraced;
   std::vector<std::string> parts;
-  parts.reserve(too_large.size());
-  for (const std::string& label : too_large) {
+  parts.reserve(unraced.too_large.size());
+  for (const std::string& label : unraced.too_large) {
     parts.push_back(fmt::format("\"{}\" (above {} MiB)", label, workbench::raced_bytes_max >> 20U));
   }
-  if (kinds > 0) parts.push_back(count_of(kinds, "further kind") + " of request");
-  if (pairs > 0) parts.push_back(count_of(pairs, "further pair") + " of requests");
-  if (dependent_pairs > 0) {
-    parts.push_back(count_of(dependent_pairs, "pair") +
-                    " whose second request needs the first reply");
+  if (unraced.kinds > 0) parts.push_back(count_of(unraced.kinds, "further kind") + " of request");
+  if (unraced.pairs > 0) parts.push_back(count_of(unraced.pairs, "further pair") + " of requests");
+  if (!parts.empty()) {
+    return fmt::format("The limits of a round kept races from {}.\n",
+                       workbench::enumerate(parts, parts.size()));
   }
-  if (!parts.empty())
-    return fmt::format("No race had {}.\n", workbench::enumerate(parts, parts.size()));
   if (rounds.request_groups > 0) return {};
   return "No request was sent twice, because the load has no POST, PUT, PATCH or DELETE in plain "
          "HTTP/1. bruit cannot copy a request under TLS or HTTP/2.\n";
 }
 
-// What the kinds of a healthy system could not try.
+// What the selected kinds could not try.
 std::string describe_limits(const RoundProgress& rounds, const workbench::HuntPlan& plan) {
-  std::string text = plan.allows(workbench::FaultKind::race) ? describe_unraced(rounds) : "";
-  if (plan.allows(workbench::FaultKind::refuse) && plan.are_faults_requested &&
-      rounds.call_groups == 0) {
-    text += "No request was refused, because no service calls another in plain HTTP/1.\n";
+  using workbench::FaultKind;
+  const bool copies_requests = plan.allows(FaultKind::race) || plan.allows(FaultKind::burst);
+  std::string text = copies_requests ? describe_unraced(rounds) : "";
+  if (plan.allows(FaultKind::refuse) && plan.are_faults_requested && rounds.call_groups == 0) {
+    text +=
+        "No request was refused, because no service calls another in plain HTTP/1, or in the "
+        "plain protocol of Redis or PostgreSQL.\n";
+  }
+  if (plan.allows(FaultKind::new_address) && plan.are_faults_requested &&
+      rounds.dependencies == 0) {
+    text += "No service moved, because no service calls another.\n";
   }
   const bool has_durable_service = std::ranges::any_of(
       plan.application->hosts | std::views::drop(1),
       [](const workbench::ServiceHost& host) { return !host.is_volatile && !host.is_job; });
-  if (plan.allows(workbench::FaultKind::between) && rounds.held_groups == 0 &&
-      has_durable_service) {
+  if (plan.allows(FaultKind::between) && rounds.held_groups == 0 && has_durable_service) {
     text +=
         "No outage came between two requests, because the load has no successful write in plain "
         "HTTP/1 while no other request is open. TLS, HTTP/2 and calls within the test's own "
-        "process "
-        "offer no such moment, so only the check can find lost data.\n";
+        "process offer no such moment, so only the check can find lost data.\n";
   }
-  if (plan.allows(workbench::FaultKind::late) && rounds.has_rival_segments) {
-    text +=
-        "Packets of several connections compete in this load, and the seed decides their order. "
-        "So other seeds may find further races.\n";
-  }
-  return text;
-}
-
-// Those that the kinds of the plan can have.
-std::vector<SearchStage> stages_of(const workbench::HuntPlan& plan) {
-  using workbench::FaultKind;
-  std::vector stages(struck_stages.begin(), struck_stages.end());
-  const bool has_outages = !std::ranges::all_of(plan.faults, workbench::needs_sockets);
-  std::erase_if(stages, [&](SearchStage stage) {
-    if (stage == SearchStage::races) {
-      return !plan.allows(FaultKind::late) && !plan.allows(FaultKind::race) &&
-             !plan.allows(FaultKind::idle) && !plan.allows(FaultKind::fragment);
-    }
-    const bool has_targets = plan.allows(FaultKind::refuse) || plan.allows(FaultKind::between);
-    return !has_outages && !(stage == SearchStage::aimed && has_targets) &&
-           !(stage == SearchStage::opening && plan.allows(FaultKind::quiet_power_cut));
-  });
-  return stages;
-}
-
-std::string describe_load_of_services(const RoundProgress& rounds, bool is_finished) {
-  std::string text = fmt::format(
-      "Without faults, the load takes {} and has {} of packet. ",
-      core::format_duration(std::chrono::ceil<std::chrono::milliseconds>(rounds.load_length)),
-      count_of(rounds.packet_groups, "kind"));
-  if (!is_finished) return text;
-  const bool has_struck_packets =
-      std::ranges::count(rounds.reach, "packets", &RoundProgress::Reach::what) > 0;
-  return text + fmt::format("The search finished {}{}.\n",
-                            count_of(std::max<std::uint64_t>(1, rounds.finished), "round"),
-                            has_struck_packets ? ", with faults at each kind of packet" : "");
+  if (!rounds.has_omitted_packets) return text;
+  return text +
+         fmt::format("No fault aims at the packets after the first {}. Try a shorter load.\n",
+                     workbench::recorded_packets_max);
 }
 
 std::string describe_direct_stores(const RoundProgress& rounds,
@@ -197,27 +158,32 @@ std::string describe_direct_stores(const RoundProgress& rounds,
 }  // namespace
 
 std::string describe_opening(const HuntProgress& progress) {
-  const std::array stage{SearchStage::opening};
-  if (course_of(stage.front(), progress).second > 0) return describe_stages(progress, stage);
-  return {};
+  const auto [planned, ended] = course_of(SearchStage::opening, progress);
+  const std::string_view name = names_of(SearchStage::opening).text;
+  if (ended == 0) return {};
+  return ended == planned ? fmt::format("Finished: {} ({}).\n", name, count_of(ended, "test"))
+                          : fmt::format("Not finished: {} ({} of {}).\n", name, ended, planned);
 }
 
 std::string describe_pace_of_round(const workbench::HuntProgress& progress, bool ends_after_round,
-                                   double seconds_of_runs) {
-  constexpr double minutes_of_long_round = 30;
+                                   double seconds_per_test) {
+  constexpr double seconds_of_long_round = 30 * 60;
   constexpr std::chrono::seconds long_load(5);
-  // The first tests start cold and wait for each other, so they say little about the rest.
-  constexpr std::uint64_t telling_runs = 10;
   const std::uint64_t size = progress.rounds.size;
   if (size == 0 || progress.phase != workbench::HuntProgress::Phase::search) return {};
-  if (!ends_after_round) return fmt::format(" (a round has {})", size);
-  if (progress.runs < telling_runs || progress.runs >= size) return fmt::format(" of {}", size);
-  const double minutes =
-      std::ceil(seconds_of_runs / 60 * static_cast<double>(size - progress.runs) /
-                static_cast<double>(progress.runs));
+  const auto time_of = [](double seconds) {
+    return seconds < 55 ? fmt::format("{:.0f} s", 5 * std::ceil(seconds / 5))
+                        : fmt::format("{:.0f} min", std::round(seconds / 60));
+  };
+  if (!ends_after_round) {
+    return fmt::format(" (a round has {}, about {})", size,
+                       time_of(seconds_per_test * static_cast<double>(size)));
+  }
+  if (progress.runs >= size) return fmt::format(" of {}", size);
+  const double seconds = seconds_per_test * static_cast<double>(size - progress.runs);
   const bool blames_load =
-      minutes > minutes_of_long_round && progress.rounds.load_length >= long_load;
-  return fmt::format(" of {}, about {:.0f} min left{}", size, minutes,
+      seconds > seconds_of_long_round && progress.rounds.load_length >= long_load;
+  return fmt::format(" of {}, about {} left{}", size, time_of(seconds),
                      blames_load ? " (try a shorter load)" : "");
 }
 
@@ -231,22 +197,7 @@ std::string describe_rounds(const workbench::HuntProgress& progress,
   const RoundProgress& rounds = progress.rounds;
   if (rounds.size == 0) return {};
   const bool is_command = plan.application->is_command();
-  const bool is_finished = progress.runs >= rounds.size;
-  std::string text = is_command ? describe_load_of_command(rounds, is_finished)
-                                : describe_load_of_services(rounds, is_finished);
-  if (!is_finished) {
-    text += fmt::format("The search ended within its first round, which has up to {}.\n",
-                        count_of(rounds.size, "test"));
-  }
-  if (!plan.faults.empty()) {
-    if (!is_command) text += describe_stages(progress, stages_of(plan));
-    text += describe_limits(rounds, plan);
-    text += describe_reach(rounds) + describe_unselected_kinds(plan);
-  }
-  const std::uint64_t idle = std::accumulate(progress.with_idle_fault.begin(),
-                                             progress.with_idle_fault.end(), std::uint64_t{0});
-  if (idle > 0)
-    text += fmt::format("In {} the fault met no packet or no file.\n", count_of(idle, "test"));
+  std::string text = describe_course(progress, plan) + describe_limits(rounds, plan);
   if (rounds.packet_groups == 0 && !is_command) {
     text += "No packet went between hosts during the load. Check that it uses the services.\n";
   }
@@ -261,10 +212,10 @@ std::string describe_rounds(const workbench::HuntProgress& progress,
         fmt::format("The runs may differ, because {}. So faults may have missed their targets.\n",
                     rounds.why_not_repeatable);
   }
-  return text;
+  return plan.faults.empty() ? text : text + describe_next_step(progress, plan);
 }
 
-boost::json::object rounds_json(const HuntProgress& progress) {
+boost::json::object rounds_json(const HuntProgress& progress, const workbench::HuntPlan& plan) {
   const workbench::Remarks& remarks = progress.remarks;
   const std::vector<std::string> never = never_held_in(remarks);
   const auto loads = remarks.notes.find(std::string(workbench::finding_kinds::load_failed));
@@ -277,16 +228,25 @@ boost::json::object rounds_json(const HuntProgress& progress) {
   for (const auto& [what, struck, all] : progress.rounds.reach) {
     reach.push_back(boost::json::object{{"what", what}, {"struck", struck}, {"all", all}});
   }
-  return {{"round_size", progress.rounds.size},
-          {"stages", std::move(stages)},
-          {"finished_rounds", progress.rounds.finished},
-          {"reach", std::move(reach)},
-          {"packet_groups", progress.rounds.packet_groups},
-          {"direct_stores", boost::json::array(progress.rounds.direct_stores.begin(),
-                                               progress.rounds.direct_stores.end())},
-          {"failed_loads", loads == remarks.notes.end() ? 0 : loads->second.runs},
-          {"never_held", boost::json::array(never.begin(), never.end())},
-          {"fails_without_faults", progress.rounds.is_fragile}};
+  const std::vector<std::string> unselected = unselected_kinds(plan);
+  const workbench::UnracedRequests& unraced = progress.rounds.unraced;
+  return {
+      {"round_size", progress.rounds.size},
+      {"stages", std::move(stages)},
+      {"finished_rounds", progress.rounds.finished},
+      {"reach", std::move(reach)},
+      {"unselected", boost::json::array(unselected.begin(), unselected.end())},
+      {"unraced", boost::json::object{{"too_large", boost::json::array(unraced.too_large.begin(),
+                                                                       unraced.too_large.end())},
+                                      {"kinds", unraced.kinds},
+                                      {"pairs", unraced.pairs},
+                                      {"dependent_pairs", unraced.dependent_pairs}}},
+      {"packet_groups", progress.rounds.packet_groups},
+      {"direct_stores", boost::json::array(progress.rounds.direct_stores.begin(),
+                                           progress.rounds.direct_stores.end())},
+      {"failed_loads", loads == remarks.notes.end() ? 0 : loads->second.runs},
+      {"never_held", boost::json::array(never.begin(), never.end())},
+      {"fails_without_faults", progress.rounds.is_fragile}};
 }
 
 void add_stages_and_passes(const HuntProgress& progress, boost::json::object& whole) {

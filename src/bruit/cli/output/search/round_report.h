@@ -9,16 +9,16 @@
 namespace bruit::cli {
 
 // What follows the number of runs in the line of progress, as in " of 202, about 9 min left".
-// `seconds_of_runs` is the time at which the last run ended, so the estimate does not grow
-// meanwhile.
+// `seconds_per_test` is the time between the ends of two tests.
 std::string describe_pace_of_round(const workbench::HuntProgress& progress, bool ends_after_round,
-                                   double seconds_of_runs);
+                                   double seconds_per_test);
 // What that line adds once the search cannot end clean, so that its user need not wait for that.
 std::string describe_doubts_of_round(const workbench::HuntProgress& progress);
 // Whole lines.
 std::string describe_rounds(const workbench::HuntProgress& progress,
                             const workbench::HuntPlan& plan);
-boost::json::object rounds_json(const workbench::HuntProgress& progress);
+boost::json::object rounds_json(const workbench::HuntProgress& progress,
+                                const workbench::HuntPlan& plan);
 
 // The next two also apply to nodes and servers. The first is empty until the opening has begun.
 std::string describe_opening(const workbench::HuntProgress& progress);

@@ -84,8 +84,8 @@ std::string describe_failed_loads(const Remarks::Kind& loads, bool had_repeated_
 std::string heading_of_warnings(const RemarkKinds& warnings, bool is_strict) {
   namespace kinds = workbench::finding_kinds;
   std::vector<std::string_view> named{
-      kinds::service_exit, kinds::clean_exit,         kinds::dead_service,  kinds::idle_connection,
-      kinds::storm,        kinds::unanswered_request, kinds::volatile_state};
+      kinds::service_exit, kinds::clean_exit,         kinds::dead_service,   kinds::idle_connection,
+      kinds::storm,        kinds::unanswered_request, kinds::volatile_state, kinds::stale_address};
   std::erase_if(named, [&](std::string_view kind) { return !has_kind(warnings, kind); });
   if (!named.empty()) {
     return fmt::format("The tests had warnings. Add --fail-on {} to treat such tests as failures",

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <fstream>
 #include <string_view>
 
@@ -46,6 +47,12 @@ struct stat status_in_etc(const Machine& machine, const std::string& path) {
   status.st_mode = S_IFREG | for_all;
   status.st_nlink = 1;
   status.st_size = std::ssize(file_of_etc(machine, path).value_or(""));
+  // Go and c-ares read the file again only if its time has changed.
+  const Network& network = *machine.network();
+  if (const std::optional<Nanos> moved = network.last_move(); moved && path == "/etc/hosts") {
+    const Nanos wall = machine.now + machine.clock.data().wall_offset - (network.now() - *moved);
+    status.st_mtim.tv_sec = status.st_ctim.tv_sec = wall / std::chrono::seconds(1);
+  }
   status.st_blksize = DiskFile::page_size;
   status.st_blocks = (status.st_size + sector_size - 1) / sector_size;
   return status;

@@ -51,7 +51,7 @@ std::string Interface::hardware_address() const {
 std::array<Interface, 2> interfaces_of(const Network& network, std::uint32_t host) {
   const Subnet& subnet = network.subnet();
   return {{{loopback_index, "lo", loopback_ip, network.loopback_prefix_length()},
-           {ethernet_index, "eth0", subnet.ip_of_host(host), subnet.prefix_length()}}};
+           {ethernet_index, "eth0", network.ip_of(host), subnet.prefix_length()}}};
 }
 
 std::optional<std::string> interface_file(const Subnet& subnet, std::string_view name) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "bruit/core/check.h"
 #include "bruit/sandbox/linux/network/readiness.h"
 
 namespace bruit::sandbox {
@@ -48,7 +49,11 @@ bool overlaps(const Socket& socket, SocketAddress address) {
 Network::Network(NetworkOptions options)
     : options_(std::move(options)),
       hosts_entries_(sandbox::hosts_entries(options_)),
-      hosts_(options_.names.size()) {}
+      hosts_(options_.names.size()) {
+  for (std::uint32_t host = 0; host < hosts_.size(); ++host) {
+    hosts_[host].ip = subnet().ip_of_host(host);
+  }
+}
 
 Socket& Network::create(std::uint32_t host, Protocol protocol, bool is_ipv6) {
   const SocketId id = next_id_++;
@@ -109,14 +114,40 @@ bool Network::is_loopback(SocketAddress address) const {
 std::optional<std::uint32_t> Network::route(std::uint32_t from, SocketAddress address) const {
   if (address.ip == 0 || is_loopback(address)) return from;
   if (address.is_ipv6) return std::nullopt;
+  if (moved_hosts_.contains(address.ip)) return moved_hosts_.at(address.ip);
   const std::optional<std::uint32_t> host = subnet().host_of_ip(address.ip);
   return host && *host < hosts_.size() ? host : std::nullopt;
+}
+
+bool Network::is_vacated(SocketAddress address) const {
+  if (moved_hosts_.empty() || address.ip == 0 || is_loopback(address)) return false;
+  const std::optional<std::uint32_t> host = route(0, address);
+  return host && ip_of(*host) != address.ip;
+}
+
+void Network::move(std::uint32_t host, std::uint32_t ip) {
+  BRUIT_CHECK(!route(host, {.ip = ip}));
+  for (HostsEntry& entry : hosts_entries_) {
+    if (entry.address == SocketAddress{.ip = ip_of(host)}) entry.address.ip = ip;
+  }
+  hosts_[host].ip = ip;
+  moved_hosts_.emplace(ip, host);
+  last_move_ = now_;
+}
+
+void Network::keep_ports_open(std::uint32_t host) {
+  for (const Socket* const socket : sockets_of(host)) {
+    if (socket->state == Socket::State::listening && overlaps(*socket, {.ip = ip_of(host)})) {
+      hosts_[host].closing_ports.insert(socket->local.port);
+    }
+  }
 }
 
 // Linux prefers a socket with a specific address, and then one of IPv4. They come first.
 std::vector<Socket*> Network::bound_at(std::uint32_t host, Protocol protocol,
                                        SocketAddress address) {
   std::vector<Socket*> found;
+  if (is_vacated(address)) return found;
   const auto [first, last] = hosts_[host].bound.equal_range({protocol, address.port});
   for (auto entry = first; entry != last; ++entry) {
     Socket& socket = sockets_.at(entry->second);
@@ -150,7 +181,8 @@ std::uint16_t Network::choose_port(std::uint32_t host, Protocol protocol) {
 int Network::bind(Socket& socket, SocketAddress address) {
   if (socket.local.port != 0 || (!address.is_ipv6 && socket.is_ipv6_only())) return -EINVAL;
   const bool may_be_foreign = !address.is_ipv6 && socket.option<int>(IPPROTO_IP, IP_FREEBIND) != 0;
-  if (!may_be_foreign && route(socket.host, address) != socket.host) return -EADDRNOTAVAIL;
+  const bool is_own = route(socket.host, address) == socket.host && !is_vacated(address);
+  if (!may_be_foreign && !is_own) return -EADDRNOTAVAIL;
   if (address.port != 0 && is_taken(socket, address)) return -EADDRINUSE;
   const std::uint16_t port =
       address.port != 0 ? address.port : choose_port(socket.host, socket.protocol);
@@ -180,7 +212,7 @@ bool Network::forward(const Socket& socket, SocketAddress& to) {
       (to.is_ipv6 && !bound_at(socket.host, socket.protocol, {loopback_ip, to.port}).empty())) {
     return false;
   }
-  to = {subnet().ip_of_host(port->host), port->target};
+  to = {ip_of(port->host), port->target};
   return true;
 }
 
@@ -201,7 +233,7 @@ int Network::prepare_route(Socket& socket, SocketAddress& source, SocketAddress&
   if (own.port == 0 && bind(socket, own) != 0) return -EADDRNOTAVAIL;
   source = socket.local;
   if (keeps_ip) return 0;
-  const std::uint32_t ipv4 = is_loopback(to) ? loopback_ip : subnet().ip_of_host(socket.host);
+  const std::uint32_t ipv4 = is_loopback(to) ? loopback_ip : ip_of(socket.host);
   source = {to.is_ipv6 ? ipv6_loopback_ip : ipv4, source.port, to.is_ipv6};
   return 0;
 }

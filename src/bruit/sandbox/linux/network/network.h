@@ -18,13 +18,16 @@
 
 namespace bruit::sandbox {
 
-class Network final : public Segments {
+class Network final : public Segments, public Addresses {
  public:
   explicit Network(NetworkOptions options);
 
   const std::vector<std::string>& names() const { return options_.names; }
   const std::vector<HostsEntry>& hosts_entries() const { return hosts_entries_; }
   const Subnet& subnet() const { return options_.subnet; }
+  std::uint32_t ip_of(std::uint32_t host) const { return hosts_[host].ip; }
+  // When hosts_entries() have last changed.
+  std::optional<Nanos> last_move() const { return last_move_; }
   // Of 127.0.0.1. Every address with this prefix leads to the host that uses it.
   int loopback_prefix_length() const { return subnet().is_in_loopback_range() ? 16 : 8; }
   bool is_loopback(SocketAddress address) const;
@@ -71,6 +74,9 @@ class Network final : public Segments {
   void adopt(std::uint64_t connection) override;
   std::vector<std::size_t> listening_ports() const override;
 
+  void keep_ports_open(std::uint32_t host) override;
+  void move(std::uint32_t host, std::uint32_t ip) override;
+
   // UDP (udp.cpp).
   // The datagram's source is only an address that the program has asked for, or 0.
   int send_datagram(Socket& socket, SocketAddress to, Datagram datagram);
@@ -92,11 +98,13 @@ class Network final : public Segments {
  private:
   using Port = std::pair<Protocol, std::uint16_t>;
   struct Host {
+    std::uint32_t ip = 0;
     bool is_on = true;
     bool has_changed = false;
     std::uint32_t ports_chosen = 0;
     std::multimap<Port, SocketId> bound;
-    std::set<SocketId> unusual;  // It may also have other sockets, and former ones.
+    std::set<SocketId> unusual;             // It may also have other sockets, and former ones.
+    std::set<std::uint16_t> closing_ports;  // as in keep_ports_open()
   };
   struct Flight {
     WirePacket packet;  // without its bytes
@@ -107,7 +115,9 @@ class Network final : public Segments {
     Nanos leaves, arrives;
   };
 
-  // The host that `from` reaches at this address.
+  // Whether a host has moved away from the address.
+  bool is_vacated(SocketAddress address) const;
+  // The host that `from` reaches at this address. A vacated one still leads to its former host.
   std::optional<std::uint32_t> route(std::uint32_t from, SocketAddress address) const;
   // Changes `to` if it is a published port, and returns whether it is.
   bool forward(const Socket& socket, SocketAddress& to);
@@ -162,6 +172,8 @@ class Network final : public Segments {
   Door door_;
   CloseWatcher close_watcher_;
   std::vector<Host> hosts_;
+  std::map<std::uint32_t, std::uint32_t> moved_hosts_;  // by each address that a move has given
+  std::optional<Nanos> last_move_;
   std::map<SocketId, Socket> sockets_;
   std::map<ino_t, SocketId> by_inode_;
   std::set<SocketId> backed_up_;  // Their inbox is not empty.

@@ -85,6 +85,7 @@ int Network::listen(Socket& socket, std::size_t backlog) {
       return -EADDRINUSE;
     }
     socket.state = Socket::State::listening;
+    if (!is_loopback(socket.local)) hosts_[socket.host].closing_ports.erase(socket.local.port);
   }
   socket.backlog = std::min(backlog, backlog_max);
   return socket.state == Socket::State::listening ? 0 : -EINVAL;
@@ -260,7 +261,9 @@ void Network::arrive(Socket& sender, Segment segment) {
   connection.last_heard = now_;
   connection.lost_probes = 0;
   if (segment.kind == PacketKind::reset) {
-    if (receiver->state == Socket::State::connecting) return fail(*receiver, ECONNREFUSED);
+    if (receiver->state == Socket::State::connecting) {
+      return fail(*receiver, is_vacated(receiver->remote) ? EHOSTUNREACH : ECONNREFUSED);
+    }
     return fail(*receiver, connection.has_received_fin ? EPIPE : ECONNRESET);
   }
   if (segment.kind == PacketKind::accept) {
@@ -301,7 +304,15 @@ void Network::arrive_connect(Socket& sender) {
   std::vector<Socket*> listeners = bound_at(host, Protocol::tcp, sender.remote);
   std::erase_if(listeners,
                 [](const Socket* each) { return each->state != Socket::State::listening; });
-  if (listeners.empty()) return refuse(sender);
+  if (listeners.empty()) {
+    const bool closes = sender.host != host && !is_vacated(sender.remote) &&
+                        hosts_[host].closing_ports.contains(sender.remote.port);
+    if (!closes) return refuse(sender);
+    Socket& proxy = accept(sender);
+    proxy.is_closed = true;
+    send(proxy, PacketKind::accept);
+    return send(proxy, PacketKind::close);
+  }
   Socket& listener = *listeners.front();
   if (listener.unaccepted.size() > listener.backlog || !listener.far.signal()) return;
   Socket& accepted = accept(sender);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <vector>
 
 #include "bruit/workbench/options/application.h"
@@ -41,6 +42,9 @@ SocketHosts::SocketHosts(const Program& program, const TestOptions& options,
       random_(options.seed, socket_stream),
       traffic_(options, folder),
       why_paths_vary_(obstacle_to_fixed_paths(program, options)) {
+  for (std::uint32_t node = 0; node < options.load.nodes.size(); ++node) {
+    ips_.push_back(subnet_.ip_of_host(node));
+  }
   if (!why_paths_vary_ || options.environment.server.empty() ||
       options.environment.server_shares_files)
     return;
@@ -56,11 +60,7 @@ sandbox::NetworkOptions SocketHosts::network_options() {
       .subnet = subnet_,
       .delay = [this](auto from, auto to, std::size_t size) { return delay(from, to, size); },
       .passage = [this](auto from, auto to) { return passage(from, to); },
-      .on_packet =
-          [this](const auto& packet) {
-            traffic_.on_packet(packet, now_);
-            segments_.on_arrival(packet, now_);
-          },
+      .on_packet = [this](const auto& packet) { on_packet(packet); },
       .on_send = [this](const auto& packet,
                         Duration idle) { return segments_.on_send(packet, idle); }};
   for (const ServiceHost& host : service_hosts_of(options_)) {
@@ -80,14 +80,29 @@ void SocketHosts::place(std::uint32_t node, const std::string& directory,
     sandbox.host->mount_point = fmt::format("{}/{}", sandbox::host_mount_directory, name);
   }
   sandbox.directory = why_paths_vary_ ? directory : sandbox.host->mount_point;
-  std::vector<std::string> addresses(options_.load.nodes.size());
-  for (std::uint32_t each = 0; each < addresses.size(); ++each) {
-    addresses[each] = sandbox::ip_text(subnet_.ip_of_host(each));
-  }
+  const std::vector addresses(std::from_range, std::views::transform(ips_, sandbox::ip_text));
   sandbox.environment = {"BRUIT_NODE=" + name, "BRUIT_ADDRESS=" + addresses[node],
                          "BRUIT_DIR=" + sandbox.directory,
                          fmt::format("BRUIT_NODES={}", fmt::join(options_.load.nodes, " ")),
                          fmt::format("BRUIT_ADDRESSES={}", fmt::join(addresses, " "))};
+}
+
+bool SocketHosts::move(std::uint32_t node, sandbox::Addresses& network) {
+  const std::uint32_t place = subnet_.host_of_ip(std::ranges::max(ips_)).value() + 1;
+  if (place == subnet_.host_count_max()) return false;
+  ips_[node] = subnet_.ip_of_host(place);
+  network.move(node, ips_[node]);
+  return true;
+}
+
+void SocketHosts::on_packet(const sandbox::WirePacket& packet) {
+  using Kind = sandbox::WirePacket::Kind;
+  traffic_.on_packet(packet, now_);
+  segments_.on_arrival(packet, now_);
+  if ((packet.kind == Kind::connect || packet.kind == Kind::datagram) && packet.from != packet.to &&
+      packet.destination.ip != ips_[packet.to]) {
+    stale_client_ = packet.from;
+  }
 }
 
 // A slow link transmits one packet after the other, as it does with messages (network.h).

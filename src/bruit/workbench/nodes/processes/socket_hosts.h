@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "bruit/basics/random.h"
 #include "bruit/sandbox/sandbox.h"
@@ -37,6 +38,11 @@ class SocketHosts {
   // Set if the nodes see the real paths of their directories, which differ from run to run.
   const std::optional<std::string>& why_paths_vary() const { return why_paths_vary_; }
 
+  // Gives the host the next unused address. Returns false if the subnet has none.
+  bool move(std::uint32_t node, sandbox::Addresses& network);
+  // The host that has last tried to reach an address from which another has moved away.
+  std::optional<std::uint32_t> stale_client() const { return stale_client_; }
+
   // Sends off the packets that wait on links whose limit was lifted.
   void drain_unlimited_links(sandbox::Tracer& tracer);
 
@@ -49,11 +55,14 @@ class SocketHosts {
  private:
   sandbox::Transit delay(std::uint32_t from, std::uint32_t to, std::size_t size);
   sandbox::Passage passage(std::uint32_t from, std::uint32_t to);
+  void on_packet(const sandbox::WirePacket& packet);
 
   const TestOptions& options_;
   HostContext& context_;
   const Time& now_;
   sandbox::Subnet subnet_;
+  std::vector<std::uint32_t> ips_;  // by node
+  std::optional<std::uint32_t> stale_client_;
   Random random_;
   TrafficLog traffic_;
   LinkEffects effects_;

@@ -66,8 +66,7 @@ std::string note_statement(LabelledConnection& connection, std::string statement
 }
 
 // RFC 9112, 3 and 4.
-std::string label_of_http(LabelledConnection& /*connection*/, std::string_view bytes,
-                          bool is_reply) {
+std::string label_of_http(std::string_view bytes, bool is_reply) {
   constexpr std::string_view version = "HTTP/1.";
   const std::string_view line = take_until(bytes, "\r\n");
   if (is_reply) {
@@ -122,8 +121,7 @@ std::string label_of_redis_reply(std::string_view bytes) {
 }
 
 // A script and its hash say less than its first key.
-std::string label_of_redis(LabelledConnection& /*connection*/, std::string_view bytes,
-                           bool is_reply) {
+std::string label_of_redis(std::string_view bytes, bool is_reply) {
   if (is_reply) return label_of_redis_reply(bytes);
   std::string label;
   for (std::size_t taken = 0; taken < labelled_messages_max; ++taken) {
@@ -240,21 +238,21 @@ std::string label_of_mysql(LabelledConnection& connection, std::string_view byte
   return as_label("PREPARE " + connection.latest);
 }
 
-decltype(LabelledConnection::label) protocol_of(std::string_view first, bool is_from_server) {
-  using namespace std::string_view_literals;
-  constexpr std::size_t head_size = 8;
-  if (is_from_server) {
-    return first.size() > head_size && first.substr(1).starts_with("\0\0\0\x0a"sv) ? label_of_mysql
-                                                                                   : nullptr;
+std::string label_of_segment(LabelledConnection& connection, std::string_view bytes,
+                             bool is_reply) {
+  switch (connection.protocol) {
+    case WireProtocol::http:
+      return label_of_http(bytes, is_reply);
+    case WireProtocol::redis:
+      return label_of_redis(bytes, is_reply);
+    case WireProtocol::postgresql:
+      return label_of_postgresql(connection, bytes, is_reply);
+    case WireProtocol::mysql:
+      return label_of_mysql(connection, bytes, is_reply);
+    case WireProtocol::unknown:
+      break;
   }
-  if (first.starts_with('*') && first.find("\r\n$") <= head_size) return label_of_redis;
-  // The version 3, or a request for encryption.
-  if (first.size() >= head_size && first.starts_with("\0\0"sv) &&
-      (first.substr(4, 2) == "\0\3"sv || first.substr(4, 3) == "\x04\xd2\x16")) {
-    return label_of_postgresql;
-  }
-  LabelledConnection none;
-  return label_of_http(none, first, /*is_reply=*/false).empty() ? nullptr : label_of_http;
+  return {};
 }
 
 // A password or a token is longer, or has digits, signs or both cases.
@@ -272,6 +270,23 @@ bool begins_with_command(std::string_view bytes, std::string_view word) {
 }
 
 }  // namespace
+
+WireProtocol protocol_of(std::string_view first, bool is_from_server) {
+  using namespace std::string_view_literals;
+  constexpr std::size_t head_size = 8;
+  if (is_from_server) {
+    const bool greets = first.size() > head_size && first.substr(1).starts_with("\0\0\0\x0a"sv);
+    return greets ? WireProtocol::mysql : WireProtocol::unknown;
+  }
+  if (first.starts_with('*') && first.find("\r\n$") <= head_size) return WireProtocol::redis;
+  // The version 3, or a request for encryption.
+  if (first.size() >= head_size && first.starts_with("\0\0"sv) &&
+      (first.substr(4, 2) == "\0\3"sv || first.substr(4, 3) == "\x04\xd2\x16")) {
+    return WireProtocol::postgresql;
+  }
+  return label_of_http(first, /*is_reply=*/false).empty() ? WireProtocol::unknown
+                                                          : WireProtocol::http;
+}
 
 // Only a packet that answers the other side is sure to begin with the start of a message.
 std::string PacketLabels::words_of(const sandbox::WirePacket& packet, const std::string& label) {
@@ -313,10 +328,10 @@ void PacketLabels::add_label(const sandbox::WirePacket& packet, PacketRecord& re
   if (packet.kind != Kind::data) return;
   auto found = connections_.find(packet.connection);
   if (found == connections_.end()) {
-    const auto label =
-        packet.offset == 0 ? protocol_of(packet.bytes, packet.is_from_server) : nullptr;
-    if (label == nullptr) return;
-    found = connections_.emplace(packet.connection, Connection{label}).first;
+    if (packet.offset != 0) return;
+    const WireProtocol protocol = protocol_of(packet.bytes, packet.is_from_server);
+    if (protocol == WireProtocol::unknown) return;
+    found = connections_.emplace(packet.connection, Connection{protocol}).first;
   }
   // The header of a record of TLS with a handshake: the connection is encrypted from now on.
   if (packet.bytes.starts_with("\x16\x03") && !packet.is_from_server && packet.bytes.size() > 5 &&
@@ -325,11 +340,14 @@ void PacketLabels::add_label(const sandbox::WirePacket& packet, PacketRecord& re
     return;
   }
   Connection& connection = found->second;
-  record.label = connection.label(connection, packet.bytes, packet.is_from_server);
+  record.label = label_of_segment(connection, packet.bytes, packet.is_from_server);
   const std::string statement = std::exchange(connection.first, {});
   const bool executes = std::exchange(connection.executes, false);
   if (record.label.empty() || packet.is_from_server) return;
-  record.begins_http_request = connection.label == label_of_http;
+  record.begins_http_request = connection.protocol == WireProtocol::http;
+  record.can_be_refused = connection.protocol == WireProtocol::postgresql
+                              ? !statement.empty()
+                              : connection.protocol != WireProtocol::mysql;
   if (statement.empty()) return;
   record.statement =
       static_cast<std::uint32_t>(core::fnv1a(std::string_view(shape_of_message(statement)))) | 1U;

@@ -14,6 +14,10 @@
 
 namespace bruit::workbench {
 
+enum class WireProtocol : std::uint8_t { unknown, http, redis, postgresql, mysql };
+// `first` is the first segment with data of a connection.
+WireProtocol protocol_of(std::string_view first, bool is_from_server);
+
 class PacketLabels {
  public:
   // Call this for the packets in the order of their arrival. It sets the fields of the record from
@@ -25,7 +29,7 @@ class PacketLabels {
   std::string words_of(const sandbox::WirePacket& packet, const std::string& label);
 
   struct Connection {
-    std::string (*label)(Connection&, std::string_view bytes, bool is_reply) = nullptr;
+    WireProtocol protocol{};
     std::map<std::string, std::string> statements{};  // that were prepared, by their names
     // The latest statement of PostgreSQL, or the one that MySQL is about to name in its reply.
     std::string latest{};

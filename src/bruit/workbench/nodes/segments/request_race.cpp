@@ -26,8 +26,7 @@ LoadRequest with_repeat(LoadRequest request, const std::optional<OwnRequest>& re
 RequestRace::RequestRace(const Plan& plan, const LoadRequests& requests, std::size_t index,
                          WholeRequest other, Time now)
     : plan_(plan),
-      requests_(requests),
-      index_(index),
+      reply_(requests, index),
       original_(requests.open().at(index)),
       other_(std::move(other)),
       began_(now),
@@ -41,12 +40,7 @@ bool RequestRace::owns(const sandbox::WirePacket& packet) const {
 }
 
 void RequestRace::on_send(const sandbox::WirePacket& packet, sandbox::SendPlan& plan) {
-  constexpr std::size_t held_bytes_max = 256 << 10;  // A quarter of TCP's window.
-  if (!is_over_ && packet.is_from_server && packet.connection == original().connection) {
-    plan.is_held = true;
-    held_bytes_ += packet.bytes.size();
-    if (held_bytes_ >= held_bytes_max && !cut_short_) cut_short_ = packet.sent;
-  }
+  if (!is_over_) reply_.on_send(packet, plan);
   if (packet.kind != sandbox::WirePacket::Kind::data) return;
   if (auto& hold = plan_.hold; hold && hold->link == HostLink{packet.from, packet.to} &&
                                Time(packet.sent) < start_of_later() && --hold->number == 0) {
@@ -85,20 +79,13 @@ void RequestRace::on_arrival(const sandbox::WirePacket& packet, Time now) {
   for (std::optional<OwnRequest>& repeat : repeats_) {
     if (repeat) repeat->on_arrival(packet, now);
   }
-  if (packet.kind == sandbox::WirePacket::Kind::reset && !packet.is_lost && !cut_short_ &&
-      packet.connection == original().connection) {
-    cut_short_ = now.time_since_epoch();
-  }
-}
-
-std::optional<Duration> RequestRace::end_of_original() const {
-  return original().ended ? original().ended : cut_short_;
+  reply_.on_arrival(packet, now);
 }
 
 // If the segment of a hold never comes, the two requests do not overlap.
 Time RequestRace::start_of_later() const {
   if (plan_.timing == Plan::Timing::together || record_.held != 0) return began_;
-  const std::optional<Duration> end = plan_.is_reversed ? other_.record().ended : end_of_original();
+  const std::optional<Duration> end = plan_.is_reversed ? other_.record().ended : reply_.end();
   return end ? Time(*end + request_gap) : Time::max();
 }
 
@@ -159,7 +146,7 @@ Time RequestRace::act(sandbox::Segments& network, Time now) {
   }
   if (is_over_) return Time::max();
   Time due = send_both(network, now);
-  if (!both_ended_ && end_of_original() && other_.record().ended) {
+  if (!both_ended_ && reply_.end() && other_.record().ended) {
     both_ended_ = now;
     choose_repeats();
   }

@@ -11,6 +11,7 @@
 #include <optional>
 
 #include "bruit/sandbox/virtual_network.h"
+#include "bruit/workbench/nodes/segments/held_reply.h"
 #include "bruit/workbench/nodes/segments/interception.h"
 #include "bruit/workbench/nodes/segments/own_request.h"
 
@@ -54,8 +55,7 @@ class RequestRace {
  private:
   using Flaw = SegmentObservations::Race::Flaw;
 
-  const LoadRequest& original() const { return requests_.requests()[index_]; }
-  std::optional<core::Duration> end_of_original() const;
+  const LoadRequest& original() const { return reply_.request(); }
   core::Time start_of_later() const;
   void follow_load(const sandbox::WirePacket& packet, sandbox::SendPlan& plan);
   core::Time send_both(sandbox::Segments& network, core::Time now);
@@ -64,15 +64,11 @@ class RequestRace {
   void finish(sandbox::Segments& network);
 
   Plan plan_;
-  const LoadRequests& requests_;
-  std::size_t index_;
+  HeldReply reply_;  // to the original
   WholeRequest original_;
   OwnRequest other_;
   core::Time began_;
   bool holds_original_;
-  std::size_t held_bytes_ = 0;  // of the reply to the original
-  // When the original's connection was reset, or so much of its reply was held that the rest waits.
-  std::optional<core::Duration> cut_short_;
   std::optional<core::Time> both_ended_;
   // The original and the other request, if the overlap has made their server refuse them.
   std::array<std::optional<OwnRequest>, 2> repeats_;

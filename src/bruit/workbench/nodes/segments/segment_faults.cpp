@@ -12,15 +12,6 @@
 namespace bruit::workbench {
 namespace {
 
-constexpr std::string_view refusal_header =
-    "HTTP/1.1 503 Service Unavailable\r\n"
-    "Content-Type: application/json\r\n"
-    "Content-Length: 31\r\n"
-    "Connection: close\r\n"
-    "\r\n";
-// A client that ignores the status may still trip over an empty body.
-constexpr std::string_view refusal_body = R"({"error":"service unavailable"})";
-
 bool is_of_step_connection(const sandbox::WirePacket& packet) {
   return (packet.is_from_server ? packet.to : packet.from) == step_host;
 }
@@ -54,6 +45,7 @@ void SegmentFaults::add(const OverlapRequests& overlap, Time now) {
 void SegmentFaults::end_faults() {
   armed_.clear();
   fragmented_.clear();
+  refusals_.end_faults();
   repeat_.reset();
   must_release_ = has_held_fin();
 }
@@ -65,6 +57,7 @@ void SegmentFaults::set_phase(Phase phase) {
 
 bool SegmentFaults::holds_load(Time now) const {
   if (relay_) return relay_->holds_client(now);
+  if (burst_) return !burst_->is_over();
   return outage_ ? outage_->holds_load() : race_ && !race_->is_over();
 }
 
@@ -80,15 +73,6 @@ RequestRelay* SegmentFaults::active_relay() {
   return outage_ ? &outage_->relay() : nullptr;
 }
 
-bool SegmentFaults::refuse(const sandbox::WirePacket& packet, sandbox::SendPlan& plan) {
-  if (packet.is_from_server || !begins_http_request(packet.bytes)) return false;
-  KeptReply reply{std::string(refusal_header), /*closes=*/true};
-  if (!packet.bytes.starts_with("HEAD ")) reply.bytes += refusal_body;  // RFC 9110, 9.3.2
-  refusal_.emplace(packet.connection, std::move(reply), /*is_refusal=*/true);
-  plan.is_swallowed = refusal_->takes(packet);
-  return true;
-}
-
 WholeRequest SegmentFaults::redirected(WholeRequest request,
                                        std::optional<std::uint32_t> replica) const {
   if (replica) request.server.ip = subnet_.ip_of_host(*replica);
@@ -102,6 +86,10 @@ bool SegmentFaults::copy_request(const StrikeSegment& strike, const sandbox::Wir
     return !requests_.requests()[each.first].only_reads;
   });
   if (original == open.rend()) return false;
+  if (strike.has_many_copies()) {
+    burst_.emplace(strike, requests_, original->first, Time(packet.sent));
+    return true;
+  }
   RequestRace::Plan plan{.timing = Timing::apart,
                          .is_reversed = strike.action == StrikeSegment::Action::copy_first};
   if (strike.action == StrikeSegment::Action::race) {
@@ -143,13 +131,13 @@ void SegmentFaults::strike(const sandbox::WirePacket& packet, sandbox::SendPlan&
     if (strike.action == StrikeSegment::Action::late) {
       ++effects_.delayed;
     } else if (strike.action == StrikeSegment::Action::refuse) {
-      if (!refuse(packet, plan)) continue;
-      ++effects_.lost;
+      if (!refusals_.take_http_request(packet)) continue;
+      plan.is_swallowed = true;
     } else {
       if (!(overlap_ ? overlap_requests(*overlap_, packet) : copy_request(strike, packet)))
         continue;
       ++effects_.duplicated;
-      plan.is_held = race_.value().holds_struck_segment();
+      plan.is_held = burst_ ? burst_->holds_struck_segment() : race_.value().holds_struck_segment();
     }
     plan.delay += strike.delay;
     seen_.struck[index] = packet.order;
@@ -158,10 +146,12 @@ void SegmentFaults::strike(const sandbox::WirePacket& packet, sandbox::SendPlan&
 
 void SegmentFaults::follow_load(const sandbox::WirePacket& packet) {
   if (phase_ != Phase::load || !is_of_step_connection(packet)) return;
-  if (race_ && race_->other().owns(packet) && !packet.is_from_server && !packet.bytes.empty()) {
-    watch_.on_request(race_->other().record(), packet);
+  const OwnRequest* copy = burst_ ? burst_->copy_of(packet) : nullptr;
+  if (race_ && race_->other().owns(packet)) copy = &race_->other();
+  if (copy != nullptr && !packet.is_from_server && !packet.bytes.empty()) {
+    watch_.on_request(copy->record(), packet);
   }
-  if (is_race_acting_ || (race_ && race_->owns(packet))) return;
+  if (is_race_acting_ || copy != nullptr || (race_ && race_->owns(packet))) return;
   const std::vector<LoadRequest>& all = requests_.requests();
   const std::size_t known = all.size();
   requests_.on_send(packet);
@@ -199,9 +189,10 @@ sandbox::SendPlan SegmentFaults::on_send(const sandbox::WirePacket& packet, Dura
   RequestRelay* const relay = is_of_step_connection(packet) ? active_relay() : nullptr;
   const bool is_hidden = relay != nullptr && relay->on_send(packet, plan);
   if (is_of_step_connection(packet)) watch_.on_send(packet, plan);
+  if (refusals_.takes(packet)) plan.is_swallowed = true;
   if (packet.kind == sandbox::WirePacket::Kind::reset) return plan;
   if (race_) race_->on_send(packet, plan);
-  if (refusal_ && refusal_->takes(packet)) plan.is_swallowed = true;
+  if (burst_) burst_->on_send(packet, plan);
   if (plan.is_swallowed) return plan;
   if (!is_hidden) follow_load(packet);
   if (has_rested_ && repeat_) follow_rest(packet, idle, plan);
@@ -216,17 +207,19 @@ sandbox::SendPlan SegmentFaults::on_send(const sandbox::WirePacket& packet, Dura
 
 void SegmentFaults::on_arrival(const sandbox::WirePacket& packet, Time now) {
   if (race_) race_->on_arrival(packet, now);
+  if (burst_) burst_->on_arrival(packet, now);
   if (RequestRelay* const relay = active_relay()) relay->on_arrival(packet, now);
   watch_.on_arrival(packet, now);
 }
 
 Time SegmentFaults::act(sandbox::Segments& network, Time now) {
   if (std::exchange(must_release_, false)) network.release();
-  if (refusal_) refusal_->act(network);
+  refusals_.act(network);
   Time due = relay_ ? relay_->act(network, now) : Time::max();
   if (outage_ && !relay_) due = outage_->act(network, now);
   is_race_acting_ = true;
   if (race_) due = std::min(due, race_->act(network, now));
+  if (burst_) due = std::min(due, burst_->act(network, now));
   is_race_acting_ = false;
   watch_.act(network);
   return due;
@@ -240,6 +233,11 @@ SegmentObservations SegmentFaults::observations(Time load_began) const {
   };
   seen.requests = requests_.requests();
   std::ranges::for_each(seen.requests, count_from_load);
+  if (burst_) {
+    seen.burst = burst_->record();
+    count_from_load(seen.burst->original);
+    std::ranges::for_each(seen.burst->copies, count_from_load);
+  }
   if (!race_) return seen;
   seen.race = race_->record();
   count_from_load(seen.race->original);

@@ -10,6 +10,8 @@
 #include "bruit/sandbox/virtual_network.h"
 #include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/nodes/segments/hidden_outage.h"
+#include "bruit/workbench/nodes/segments/refusals.h"
+#include "bruit/workbench/nodes/segments/request_burst.h"
 #include "bruit/workbench/nodes/segments/request_race.h"
 #include "bruit/workbench/nodes/segments/request_relay.h"
 #include "bruit/workbench/nodes/segments/request_watch.h"
@@ -37,7 +39,7 @@ class SegmentFaults {
   void add(const HideOutage& outage, core::Duration recovery_time, core::Time now) {
     outage_.emplace(outage, usual_load_errors_, recovery_time, secrets_, now);
   }
-  // A race that has begun goes on to its end.
+  // A race or a burst that has begun goes on to its end.
   void end_faults();
 
   // An overlap needs the load's next request before the load has sent it. Without that request, it
@@ -49,8 +51,8 @@ class SegmentFaults {
   // Null without a HideOutage.
   HiddenOutage* outage() { return outage_ ? &*outage_ : nullptr; }
   const HiddenOutage* outage() const { return outage_ ? &*outage_ : nullptr; }
-  // Whether a step waits for a race, for an outage or for the relay. That time is bruit's own, and
-  // must not make the step time out.
+  // Whether a step waits for a race, a burst, an outage or for the relay. That time is bruit's own,
+  // and must not make the step time out.
   bool holds_load(core::Time now) const;
 
   // An attempt of the check begins. In a control, the relay hides unusual errors from it.
@@ -58,6 +60,7 @@ class SegmentFaults {
   // That of its latest attempt, or null.
   const RequestRelay* check_relay() const { return relay_ ? &*relay_ : nullptr; }
 
+  Refusals& refusals() { return refusals_; }
   RequestWatch& watch() { return watch_; }
   const RequestWatch& watch() const { return watch_; }
 
@@ -82,8 +85,7 @@ class SegmentFaults {
   };
 
   void strike(const sandbox::WirePacket& packet, sandbox::SendPlan& plan);
-  // These three return whether the segment has what the fault needs.
-  bool refuse(const sandbox::WirePacket& packet, sandbox::SendPlan& plan);
+  // These two return whether the segment has what the fault needs.
   bool copy_request(const StrikeSegment& strike, const sandbox::WirePacket& packet);
   bool overlap_requests(const OverlapRequests& overlap, const sandbox::WirePacket& packet);
   RequestRelay* active_relay();
@@ -104,10 +106,11 @@ class SegmentFaults {
   bool must_release_ = false;
   LoadRequests requests_;
   std::optional<RequestRace> race_;
-  bool is_race_acting_ = false;  // Whatever is sent meanwhile comes from bruit.
+  std::optional<RequestBurst> burst_;  // It excludes `race_`.
+  bool is_race_acting_ = false;        // Whatever is sent meanwhile comes from bruit.
   std::optional<WholeRequest> next_request_;
   std::optional<std::size_t> awaited_request_;  // its position in `requests_`
-  std::optional<Interception> refusal_;
+  Refusals refusals_{effects_};
   std::optional<RequestRelay> relay_;  // of the check; from then on, `outage_` rests
   std::optional<HiddenOutage> outage_;
   ServerErrors usual_load_errors_;
