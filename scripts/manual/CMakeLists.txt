@@ -8,7 +8,7 @@ if(Python3_FOUND)
     WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}"
     VERBATIM USES_TERMINAL)
 
-  # Each of these targets rewrites its section of bench/README.md. The plots need gnuplot.
+  # Each of these targets rewrites its section of docs/benchmarks.md. The plots need gnuplot.
   foreach(section frontier batch-timeout faults)
     add_custom_target(${section}
       COMMAND "${Python3_EXECUTABLE}" measure.py ${section} --bin $<TARGET_FILE_DIR:bruit>

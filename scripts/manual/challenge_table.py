@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs challenges 3a to 3e with the classic solution and with rounds, and prints the README's table.
+"""Runs challenges 3a to 3e with the classic solution and with rounds, and prints their table of docs/benchmarks.md.
 
 Exit status: 0 every run passed, 1 a run failed, 77 virtual time is unavailable.
 """
@@ -58,12 +58,30 @@ def aligned_table(rows: list[list[str]]) -> str:
                    for row in [HEAD, ["-" * width for width in widths], *rows])
 
 
+def replace(page: str, pattern: str, new: str) -> None:
+    text, count = re.subn(pattern, new, (ROOT / page).read_text())
+    if count != 1:
+        sys.exit(f"{page} has {count} matches of {pattern}; expected one")
+    (ROOT / page).write_text(text)
+
+
+def write(rows: list[list[str]], release: str, seeds: int) -> None:
+    """The README has only the messages and the maximum latencies of 3d and 3e."""
+    method = f"`scripts/manual/challenge_table.py`, with the seeds 1 to {seeds} in virtual time (release {release})."
+    replace("docs/benchmarks.md", r"(?s)(?<=<!-- measured: solutions -->\n).*?(?=<!-- end -->)",
+            f"\n{aligned_table(rows)}\n{method}\n\n")
+    for title, *cells, _ in rows[-2:]:
+        limits, classic, rounds = (cell.split(" / ") for cell in cells)
+        figures = [limits[0], classic[0], f"**{rounds[0]}**", limits[2], classic[2], rounds[2]]
+        replace("README.md", rf"(?m)^\| {title[:2]} \|.*", f"| {title[:2]} | {' | '.join(figures)} |")
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=Path, default=ROOT / "build/release/bin", help="the directory of the programs")
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--seeds", type=int, default=10, help="the runs of each solution in each challenge")
-    choice.add_argument("--write", action="store_true", help="replace the table in README.md")
+    choice.add_argument("--write", action="store_true", help="replace the tables of the benchmarks and the README")
     arguments = parser.parse_args()
     seeds = range(1, arguments.seeds + 1)
     if not seeds:
@@ -77,14 +95,10 @@ def main() -> int:
         all_passed &= all(passed)
         rows.append([f"{challenge} {title}", limits, summary(classic, challenge), summary(rounds, challenge),
                      f"{sum(passed)} of {len(passed)}"])
-    table = aligned_table(rows)
-    print(table, end="")
+    print(aligned_table(rows), end="")
     if arguments.write:
-        readme = ROOT / "README.md"
-        text, count = re.subn(r"(?m)^\| challenge .*\n(\|.*\n)+", table, readme.read_text())
-        if count != 1:
-            sys.exit(f'README.md has {count} tables whose first column is "challenge"; expected one')
-        readme.write_text(text)
+        version = subprocess.check_output([arguments.bin / "bruit", "--version"], text=True)
+        write(rows, version.split()[1].partition("+")[0], len(seeds))
     return 0 if all_passed else 1
 
 

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Rerun measurements, and rewrite their sections of docs/benchmarks.md and of other pages.
+"""Rerun measurements, and rewrite their sections of docs/benchmarks.md.
 
 A section is the text between `<!-- measured: NAME -->` and `<!-- end -->`. It is replaced only after its measurement
-has succeeded. The sections fidelity, hunt and speed need an idle machine. The sections example, forwarding and
-batch-timeouts need virtual time.
+has succeeded. The sections fidelity, overload and speed are only printed, and `all` omits them. The sections fidelity,
+hunt and speed need an idle machine. The sections example, forwarding and batch-timeouts need virtual time.
 """
 import argparse
 import csv
@@ -106,8 +106,8 @@ def cpu_name() -> str:
     return f"{model[1] if model else platform.machine()}, {os.cpu_count()} cores"
 
 
-SEEDS_HEAD = ["messages: mean, worst run", "stable latency: median, maximum", "propagation latency: median, maximum",
-              "runs over a limit of the challenge", "runs with a value over the budget"]
+SEEDS_HEAD = ["propagation latency: median, maximum", "runs over a limit of the challenge",
+              "runs with a value over the budget"]
 
 
 def summarise_seeds(runs: list[dict[str, str]], challenge: str) -> Row:
@@ -115,24 +115,12 @@ def summarise_seeds(runs: list[dict[str, str]], challenge: str) -> Row:
     def column(name: str) -> list[float]:
         return [float(run[name]) for run in runs]
 
-    def latency(kind: str) -> str:
-        return milliseconds(statistics.mean(column(f"{kind}_median_ms")), max(column(f"{kind}_max_ms")))
-
     median_limit, maximum_limit = LATENCY_LIMITS_MS[challenge]
     late = sum(median >= median_limit or maximum >= maximum_limit
                for median, maximum in zip(column("stable_median_ms"), column("stable_max_ms")))
     over_budget = sum(maximum > maximum_limit for maximum in column("propagation_max_ms"))
-    cost = column("msgs_per_op_servers")
-    return [f"{statistics.mean(cost):.2f}, {max(cost):.2f}", latency("stable"), latency("propagation"),
-            f"{late:,} of {len(runs):,}", f"{over_budget:,} of {len(runs):,}"]
-
-
-TEST_HEAD = ["messages per operation", "stable latency: median, maximum"]
-
-
-def summarise_test(results: Any) -> Row:
-    latencies = results["workload"]["stable-latencies"]
-    return [f"{results['net']['servers']['msgs-per-op']:.2f}", milliseconds(latencies["0.5"], latencies["1"])]
+    latency = milliseconds(statistics.mean(column("propagation_median_ms")), max(column("propagation_max_ms")))
+    return [latency, f"{late:,} of {len(runs):,}", f"{over_budget:,} of {len(runs):,}"]
 
 
 def messages(bench: Bench) -> list[str]:
@@ -147,20 +135,16 @@ def delays(bench: Bench) -> list[str]:
 
 
 def example(bench: Bench) -> list[str]:
-    command = f"bruit challenge {{}} --virtual-time --seed 1 --bin {BIN}/{{}}"
-    rows, panels = [], []
-    for challenge, name, program in (("3d", "classic", "classic-broadcast"), ("3d", "rounds", "broadcast-3d"),
-                                     ("3e", "classic", "classic-broadcast -- 200"), ("3e", "rounds", "broadcast-3e")):
-        results = bench.document(command.format(challenge, program))[0]["results"]
-        rows.append([challenge, name, f"`{program}`", *summarise_test(results)])
-        if challenge == "3d":
-            panels.append(comparison.Panel(name, name == "rounds", results["net"]["servers"]["msgs-per-op"],
-                                           results["workload"]["stable-latencies"]["1"],
-                                           (bench.scratch / "store/latest/trace.jsonl.gz").resolve()))
+    command = f"bruit challenge 3d --virtual-time --seed 1 --bin {BIN}/{{}}"
+    panels = []
+    for name, program in ("classic", "classic-broadcast"), ("rounds", "broadcast-3d"):
+        results = bench.document(command.format(program))[0]["results"]
+        panels.append(comparison.Panel(name, name == "rounds", results["net"]["servers"]["msgs-per-op"],
+                                       results["workload"]["stable-latencies"]["1"],
+                                       (bench.scratch / "store/latest/trace.jsonl.gz").resolve()))
     caption = "One second of challenge 3d. Each row is one of 25 nodes, and each line a message. The limit is 600 ms."
     (DOCS / "pictures/comparison.svg").write_text(comparison.draw(panels, caption))
-    return [table(["challenge", "solution", "program", *TEST_HEAD], rows),
-            f"`{command.format('CHALLENGE', 'PROGRAM')}`"]
+    return [f"`{command.format('PROGRAM')}`"]
 
 
 def main_faults(results: str) -> str:
@@ -220,18 +204,6 @@ BASELINE_HEAD = ["messages per operation", "median latency", "maximum latency"]
 BASELINE_METHOD = ". Messages and medians are means over the runs, and a maximum is that of the worst run"
 
 
-def strategies(bench: Bench) -> list[str]:
-    command = "bruit sim --challenge {} --strategy {} --seeds " + bench.seeds(30)
-    rows = []
-    for challenge, strategy in (("3a", "flood"), ("3b", "flood"), ("3c", "reliable-flood"), ("3d", "reliable-flood"),
-                                ("3d", "tree"), ("3e", "batched-tree")):
-        source = f"../../src/bruit/core/strategies/{strategy.replace('-', '_')}.cpp"
-        runs = bench.rows(command.format(challenge, strategy))
-        rows.append([challenge, f"[`{strategy}`]({source})", *summarise_baseline(runs, challenge)])
-    return [table(["challenge", "strategy", *BASELINE_HEAD, "passes"], rows),
-            f"`{command.format('CHALLENGE', 'STRATEGY')}`{BASELINE_METHOD}"]
-
-
 def summarise_program(bench: Bench, command: str, seeds: int) -> Row:
     """As summarise_baseline(), for a `bruit challenge` command that has the word SEED."""
     runs = []
@@ -285,7 +257,7 @@ def batch_timeout(bench: Bench) -> list[str]:
 
 
 def fidelity(bench: Bench) -> list[str]:
-    """Gives only differences, because the section `example` has the figures of these tests."""
+    """Gives the simulated figures minus those of real processes."""
     def figures(command: str) -> tuple[float, float, float]:
         results = bench.document(command)[0]["results"]
         latencies = results["workload"]["stable-latencies"]
@@ -297,7 +269,7 @@ def fidelity(bench: Bench) -> list[str]:
         real, simulated = (figures(command.format(challenge, strategy) + flag) for flag in ("", " --sim"))
         cost, median, maximum = (after - before for before, after in zip(real, simulated))
         rows.append([challenge, f"`{strategy}`", f"{cost:+.2f}", f"{median:+,.0f} ms, {maximum:+,.0f} ms"])
-    return [table(["challenge", "strategy", *TEST_HEAD], rows),
+    return [table(["challenge", "strategy", "messages per operation", "stable latency: median, maximum"], rows),
             f"`{command.format('CHALLENGE', 'STRATEGY')}`, without and with `--sim`"]
 
 
@@ -311,11 +283,6 @@ def hunt(bench: Bench) -> list[str]:
            f"{statistics.median(seconds):.1f} s, {max(seconds):.1f} s"]
     head = ["bugs found within a minute", "tests until the first failure: median, maximum", "time: median, maximum"]
     return [table(head, [row]), f"`{command}`"]
-
-
-def replay(bench: Bench) -> list[str]:
-    command = f"bench/replays.py {BIN}"
-    return [bench.run(command).stdout.strip(), f"`{command}`"]
 
 
 def serial_transactions(count: int) -> Iterator[str]:
@@ -348,11 +315,9 @@ def speed(bench: Bench) -> list[str]:
 SECTIONS: dict[str, Callable[[Bench], list[str]]] = {
     "messages": messages, "delays": delays, "example": example, "faults": faults, "frontier": frontier,
     "batch-timeout": batch_timeout, "fidelity": fidelity, "hunt": hunt, "speed": speed, "overload": overload,
-    "strategies": strategies, "forwarding": forwarding, "batch-timeouts": batch_timeouts, "replay": replay,
+    "forwarding": forwarding, "batch-timeouts": batch_timeouts,
 }
-# All other sections are in bench/README.md.
-PAGES = {"messages": "docs/benchmarks.md", "strategies": "docs/workbench/simulator.md",
-         "forwarding": "docs/broadcast/classic.md", "batch-timeouts": "docs/broadcast/classic.md"}
+ONLY_PRINTED = {"fidelity", "overload", "speed"}
 
 
 def split_page(page: str, name: str) -> tuple[str, str]:
@@ -364,12 +329,14 @@ def split_page(page: str, name: str) -> tuple[str, str]:
 
 
 def update(page: Path, name: str, bench: Bench) -> None:
-    split_page(page.read_text(), name)  # fail before a long measurement
+    if name not in ONLY_PRINTED:
+        split_page(page.read_text(), name)  # fail before a long measurement
     *tables, commands = SECTIONS[name](bench)
     method = f"Section `{name}`: {commands} (release {bench.release()}, {cpu_name()})."
     text = "\n\n".join([*tables, paragraph(method)])
-    before, after = split_page(page.read_text(), name)
-    page.write_text(f"{before}\n{text}\n\n{after}")
+    if name not in ONLY_PRINTED:
+        before, after = split_page(page.read_text(), name)
+        page.write_text(f"{before}\n{text}\n\n{after}")
     print(text, flush=True)
 
 
@@ -388,10 +355,10 @@ def main() -> int:
         parser.error("--seeds must be at least 1")
     with tempfile.TemporaryDirectory(prefix="bruit-measure-") as scratch:
         bench = Bench(Path(scratch), options.bin.resolve(), options.seeds)
-        for name in SECTIONS if "all" in options.sections else options.sections:
-            page = DOCS.parent / PAGES.get(name, "bench/README.md")
+        published = [name for name in SECTIONS if name not in ONLY_PRINTED]
+        for name in published if "all" in options.sections else options.sections:
             try:
-                update(page, name, bench)
+                update(DOCS / "benchmarks.md", name, bench)
             except (MeasurementError, OSError) as error:
                 print(f"section {name} was not updated: {error}", file=sys.stderr)
                 return 1

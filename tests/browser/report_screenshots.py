@@ -1,4 +1,4 @@
-"""Takes the pictures of docs/workbench/results.md: report_screenshots.py BRUIT FOLDER."""
+"""Takes the pictures of reports in the manual: report_screenshots.py BRUIT FOLDER."""
 import os
 import shutil
 import subprocess
@@ -49,6 +49,14 @@ with tempfile.TemporaryDirectory() as store:
         open_report(driver, found.stdout.split("Report: ")[1].splitlines()[0])
         scroll_to(driver, "spacetime-section")
         driver.save_screenshot(os.path.join(folder, "report-failure.png"))
+
+        shop = os.path.join(os.path.dirname(__file__), "../../examples/applications/shop")
+        found = subprocess.run([bruit, "hunt", "--app", shop, "--seed", "1", "--date", "2027-03-01", "--store", store],
+                               capture_output=True, text=True)
+        set_viewport(driver, 1280, 570)
+        open_report(driver, found.stdout.split("Report: ")[1].splitlines()[0])
+        frame(driver)
+        driver.save_screenshot(os.path.join(folder, "report-application.png"))
         set_viewport(driver, 1280, 760)
 
         set_dark(driver, True)
@@ -61,6 +69,7 @@ with tempfile.TemporaryDirectory() as store:
 
 # Where pngquant is installed, a third of the size.
 if shutil.which("pngquant"):
-    for name in ("report-light", "report-messages", "report-journey", "report-violation", "report-failure"):
+    for name in ("report-light", "report-messages", "report-journey", "report-violation", "report-failure",
+                 "report-application"):
         path = os.path.join(folder, name + ".png")
         subprocess.run(["pngquant", "--force", "--speed", "1", "--output", path, "128", path], check=True)

@@ -1,4 +1,4 @@
-"""Takes the pictures of docs/workbench/serve.md: serve_screenshots.py BRUIT FOLDER."""
+"""Takes the picture of docs/workbench/serve.md: serve_screenshots.py BRUIT FOLDER."""
 import os
 import shutil
 import subprocess
@@ -8,15 +8,11 @@ import tempfile
 from browser import open_browser, screenshot, set_dark, wait_for
 
 bruit, folder = sys.argv[1:]
-names = ("playground-light", "serve-runs")
+path = os.path.join(folder, "playground-light.png")
 
 with tempfile.TemporaryDirectory() as store:
-    for challenge, strategy in (("3d", "tree"), ("3e", "batched-tree"), ("3d", "rounds"), ("3e", "rounds")):
-        subprocess.run([bruit, "challenge", challenge, "--sim", "--strategy", strategy, "--store", store],
-                       check=True, capture_output=True)
     server = subprocess.Popen([bruit, "serve", "--port", "0", "--store", store], stdout=subprocess.PIPE, text=True)
-    runs = server.stdout.readline().split()[0]
-    address = runs.split("/?")[0]
+    address = server.stdout.readline().split("/?")[0]
     driver = open_browser(1280, 800)
     try:
         set_dark(driver, False)
@@ -25,16 +21,11 @@ with tempfile.TemporaryDirectory() as store:
         # A moment at which a value is half way in both clusters.
         driver.execute_script("""const t = document.getElementById('time');
             t.value = 2.22e6; t.dispatchEvent(new Event('input'))""")
-        screenshot(driver, os.path.join(folder, "playground-light.png"))
-        driver.get(runs)
-        wait_for(driver, "document.querySelectorAll('tbody tr').length === 8")
-        driver.save_screenshot(os.path.join(folder, "serve-runs.png"))
+        screenshot(driver, path)
     finally:
         driver.quit()
         server.terminate()
 
 # Where pngquant is installed, a third of the size.
 if shutil.which("pngquant"):
-    for name in names:
-        path = os.path.join(folder, name + ".png")
-        subprocess.run(["pngquant", "--force", "--speed", "1", "--output", path, "128", path], check=True)
+    subprocess.run(["pngquant", "--force", "--speed", "1", "--output", path, "128", path], check=True)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The first result of ./run meets the limits that it prints, and fails if a value is lost.
 #
-#   preview_test.sh PROGRAM README
+#   preview_test.sh PROGRAM BENCHMARKS
 set -euo pipefail
 
 readonly program=$1
@@ -19,8 +19,8 @@ expect 0 '^Simulated preview.*rounds.*lost values: +0 of 1000'
 echo "$output"
 # Each measurement is above zero and below its limit.
 awk -F '[:(]|limit' '/limit/ { good += $2 + 0 > 0 && $2 + 0 < $4 + 0 } END { exit good != 3 }' <<< "$output"
-# And it is within 15 % of the figure of `rounds` in the README's table.
-figures=$(awk -F '|' '/^\| 3d / { print $5 }' "$2")
+# And it is within 15 % of the figure of `rounds` in docs/benchmarks.md.
+figures=$(awk -F '|' '/^\| 3d 25 nodes / { print $5 }' "$2")
 awk -F '[:(]' -v figures="$figures" 'BEGIN { split(figures, wanted, "/") }
   /limit/ { ratio = $2 / wanted[++row]; good += ratio > 0.85 && ratio < 1.15 } END { exit good != 3 }' <<< "$output"
 
