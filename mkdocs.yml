@@ -27,7 +27,7 @@ markdown_extensions:
   - toc:
       permalink: true
 
-# scripts/manual/site_hooks.py adds the pages that lie outside docs/, and the list of decisions.
+# scripts/manual/site_hooks.py adds the pages that lie outside docs/.
 nav:
   - Overview: index.md
   - The broadcast:
@@ -110,9 +110,8 @@ nav:
       - internals/cluster-faults.md
       - internals/explorer.md
       - internals/glossary.md
-      - Decisions: internals/decisions/README.md
   - Benchmarks:
-      - Main measurements: benchmarks.md
+      - Results: benchmarks.md
       - experiments.md
   - glossary.md
   - The project:

@@ -1,4 +1,4 @@
-# How sources are given to the compiler, so that a first build is quick. See docs/internals/decisions/0018-few-large-units.md.
+# How sources are given to the compiler, so that a first build is quick. See docs/internals/building.md.
 
 # With BRUIT_QUICK_BUILD, the options of the sources that are not hot, and of those that run once for each command. The
 # two analyses of aliases take a tenth of the time of a unit at -O1.

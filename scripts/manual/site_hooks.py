@@ -16,7 +16,6 @@ ROOT = Path(__file__).resolve().parents[2]
 ADDED = {"README.md": "index.md", "CHANGELOG.md": "changelog.md", "CONTRIBUTING.md": "contributing.md",
          "SECURITY.md": "security.md", "bench/README.md": "experiments.md",
          "challenges/README.md": "challenges.md", "scripts/manual/site.css": "site.css"}
-DECISIONS = "docs/internals/decisions"
 # A code block or a code span, which has no links, or else a link.
 CODE_OR_LINK = re.compile(r"^ *```.*?^ *```|`[^`\n]+`|(?P<text>!?\[(?:`[^`\n]+`|[^\[\]])*\])\((?P<address>[^)\s]+)\)",
                           re.MULTILINE | re.DOTALL)
@@ -39,7 +38,7 @@ def place_of(path: str) -> str | None:
     """Returns where the site has a path of the repository, or None for a directory without a page."""
     if path in ADDED:
         return ADDED[path]
-    if path == DECISIONS or (path.startswith("docs/") and (ROOT / path / "README.md").is_file()):
+    if path.startswith("docs/") and (ROOT / path / "README.md").is_file():
         path += "/README.md"
     if path.startswith("docs/"):
         return path.removeprefix("docs/")
@@ -48,8 +47,6 @@ def place_of(path: str) -> str | None:
 
 
 def path_of(file: Any) -> str:
-    if file.src_uri == place_of(DECISIONS):
-        return f"{DECISIONS}/README.md"
     return Path(file.abs_src_path).resolve().relative_to(ROOT).as_posix()
 
 
@@ -73,17 +70,7 @@ def on_files(files: Files, config: Any) -> Files:
             target = target_of(page, link["address"] or "")
             if target is not None and (ROOT / target).is_file():
                 add_file(files, target, config)
-    add_file(files, DECISIONS, config)
     return files
-
-
-def on_page_read_source(page: Any, config: Any) -> str | None:
-    """Lists the decisions, as the repository's view of their directory does."""
-    if page.file.src_uri != place_of(DECISIONS):
-        return None
-    titles = {path.name: path.read_text().partition("\n")[0].removeprefix("# ")
-              for path in sorted((ROOT / DECISIONS).glob("*.md"))}
-    return "# Decisions\n\n" + "".join(f"* [{title}]({name})\n" for name, title in titles.items())
 
 
 def on_page_markdown(markdown: str, page: Any, config: Any, files: Files) -> str:

@@ -65,10 +65,10 @@ class Site(unittest.TestCase):
                     wrong.append((path.name, address))
         self.assertEqual(wrong, [])
 
-    def test_the_navigation_has_every_page_but_the_decisions(self):
+    def test_the_navigation_has_every_page(self):
         listed = set(re.findall(r"[\w/.-]+\.md$", (ROOT / "mkdocs.yml").read_text(), re.MULTILINE))
         pages = {path.relative_to(ROOT / "docs").as_posix() for path in (ROOT / "docs").rglob("*.md")}
-        self.assertEqual({page for page in pages - listed if "/decisions/" not in page}, set())
+        self.assertEqual(pages - listed, set())
 
     def test_no_table_list_fence_or_link_shows_as_markdown(self):
         # A pilcrow ends each heading, which may begin with a number. The navigation precedes the first heading.

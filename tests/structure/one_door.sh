@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # One door: nothing below SOURCE_FOLDER parses JSON but maelstrom/json.cpp, since Boost's own way from text
-# to value changes numbers (docs/internals/decisions/0011-exact-numbers-in-json.md). That decision also gives
+# to value changes numbers (src/bruit/maelstrom/README.md). That page also gives
 # the reason for the two files of the agent's backups.
 #
 #   one_door.sh SOURCE_FOLDER
