@@ -2,8 +2,9 @@
 """Rerun measurements, and rewrite their sections of docs/benchmarks.md.
 
 A section is the text between `<!-- measured: NAME -->` and `<!-- end -->`. It is replaced only after its measurement
-has succeeded. The sections fidelity, overload and speed are only printed, and `all` omits them. The sections fidelity,
-hunt and speed need an idle machine. The sections example, forwarding and batch-timeouts need virtual time.
+has succeeded. The sections fidelity, forwarding, overload and speed are only printed, and `all` omits them. The
+sections fidelity, hunt and speed need an idle machine. The sections example, forwarding and batch-timeouts need virtual
+time.
 """
 import argparse
 import csv
@@ -317,7 +318,7 @@ SECTIONS: dict[str, Callable[[Bench], list[str]]] = {
     "batch-timeout": batch_timeout, "fidelity": fidelity, "hunt": hunt, "speed": speed, "overload": overload,
     "forwarding": forwarding, "batch-timeouts": batch_timeouts,
 }
-ONLY_PRINTED = {"fidelity", "overload", "speed"}
+ONLY_PRINTED = {"fidelity", "forwarding", "overload", "speed"}
 
 
 def split_page(page: str, name: str) -> tuple[str, str]:

@@ -77,12 +77,13 @@ def sections(help_text):
 
 
 def command_section(name, help_text, common_footer, shared):
-    summary, (usage,), *rest = sections(help_text)
-    blocks = [f"## {name}", paragraph(" ".join(summary)), f"Usage: `{usage.removeprefix('Usage: ')}`"]
+    """Omits the summary, which the page's first table has, and the examples, which the guides have."""
+    _, (usage,), *rest = sections(help_text)
+    blocks = [f"## {name}", f"Usage: `{usage.removeprefix('Usage: ')}`"]
     for title, *lines in rest:
         if title == "Examples:":
-            blocks.append("\n".join(["```text", *(line[2:] for line in lines), "```"]))
-        elif lines and lines[0].startswith("  "):
+            continue
+        if lines and lines[0].startswith("  "):
             rows = parameter_rows(lines)
             blocks += parameter_table(title.rstrip(":"), [row for row in rows if row not in shared])
             if names := [f"`{row[0].strip('`').split()[0]}`" for row in rows if row in shared]:
