@@ -346,25 +346,34 @@ class Others(AgentTest):
         code, cache = {}, dict.fromkeys([b"before", b"during", b"untouched"], b"old")
         exec(recipe("agent/recipes.md", "announcements"), code)
         a, b = self.cluster("ab")
-        b.stop()  # The first announcement precedes its subscription too, and only a restart has a window.
-        b.start()
+        b.wait_for_status(ready=True)
         writer = self.python_client(a)
 
         def listen(client):
             with contextlib.suppress(redis.ConnectionError):
                 code["listen"](client, cache)
 
-        for key, is_down in (b"before", False), (b"during", True):
-            code["write"](writer, key, "new")
-            if is_down:
-                b.start()
-                b.wait_for_status(ready=True)
+        @contextlib.contextmanager
+        def listening():
             listener = threading.Thread(target=listen, args=[self.python_client(b)], daemon=True)
             listener.start()
-            wait_for(lambda: key not in cache, "the announcement")
-            self.assertEqual(b.call("GET", key), "new")
+            wait_for(lambda: b.call("PUBSUB", "NUMSUB", "changed") == ["changed", 1], "the subscription")
+            yield
             b.stop()
             listener.join(PATIENCE)
+
+        def await_announcement(key):
+            wait_for(lambda: key not in cache, "the announcement")
+            self.assertEqual(b.call("GET", key), "new")
+
+        with listening():
+            code["write"](writer, b"before", "new")
+            await_announcement(b"before")
+        code["write"](writer, b"during", "new")
+        b.start()
+        wait_for(lambda: b.call("XLEN", "changed") == 2)  # Only a subscription that resumes can get the message now.
+        with listening():
+            await_announcement(b"during")
         self.assertEqual(list(cache), [b"untouched"])
 
     @unittest.skipUnless(redis, "redis-py is missing")
