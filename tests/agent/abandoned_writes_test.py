@@ -1,7 +1,5 @@
 """The waiting write of a client that has gone runs, unless a later request has written one of its keys."""
 import contextlib
-import os
-import signal
 import socket
 from collections.abc import Sequence
 
@@ -21,12 +19,12 @@ class AbandonedWrites(AgentTest):
         return client
 
     def restart_without_peer(self, *flags: str) -> tuple[Agent, Agent]:
-        """The first agent then waits for its first sync, until the second gets SIGCONT."""
+        """The first agent then waits for its first sync, until the second resumes."""
         a, b = self.cluster("ab", *flags)
         a.call("SET", "other", 1)
         b.wait_for_status(ready=True, keys=1)
         a.stop()
-        b.process.send_signal(signal.SIGSTOP)
+        b.pause()
         a.start()
         return a, b
 
@@ -42,7 +40,7 @@ class AbandonedWrites(AgentTest):
         self.send(a, [("DEL", "tcp")], self.connect(("127.0.0.1", a.port_of("TCP clients")))).close()
         keys = [*writes, "tcp"]
         self.assertEqual(a.client().pipeline([("SET", key, "new") for key in keys]), ["+OK"] * len(keys))
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         a.wait_for_clients(2)
         self.assertEqual(a.call("MGET", *keys), ["new"] * len(keys))
 
@@ -50,14 +48,14 @@ class AbandonedWrites(AgentTest):
         a, b = self.restart_without_peer()
         clients = [self.send(a, [("SET", "k", value, "EX", 1000)]) for value in numbered("value", 20)]
         clients.append(self.send(a, [("SET", "k", "plain")]))
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         self.assertEqual([client.read() for client in clients], ["+OK"] * len(clients))
         self.assertEqual(a.call("GET", "k"), "plain")
 
     def test_a_write_that_nothing_has_overtaken_still_runs(self) -> None:
         a, b = self.restart_without_peer()
         self.send(a, [("DEL", "other")]).close()
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         a.wait_for_clients(1)
         self.assertEqual(a.call("EXISTS", "other"), 0)
 
@@ -78,7 +76,7 @@ class AbandonedWrites(AgentTest):
         for key in [*harmless, *overtaking]:
             self.send(a, [("WAIT", 2, 0), ("SET", key, "old")]).close()
         self.send(a, [("WAIT", 2, 0), ("MULTI",), ("SELECT", 1), ("SET", "flushed", "old"), ("EXEC",)]).close()
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         for commands in [*harmless.values(), *overtaking.values()]:
             client = a.client()
             client.pipeline(commands)
@@ -90,13 +88,13 @@ class AbandonedWrites(AgentTest):
 
     def test_many_writes_of_other_keys_refuse_no_write(self) -> None:
         a, b = self.cluster("ab")
-        b.process.send_signal(signal.SIGSTOP)
+        b.pause()
         self.send(a, [("SET", "copied", 1), ("WAIT", 1, 0), ("SET", "kept", "old"), ("SET", "lost", "old")]).close()
         client = a.client()
         client.call("SET", "lost", "new")
         for group in numbered("group", 80):
             client.call("DEL", *numbered(group, 4000))
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         a.wait_for_clients(2)
         self.assertEqual(a.call("MGET", "kept", "lost"), ["old", "new"])
 
@@ -107,7 +105,7 @@ class AbandonedWrites(AgentTest):
         held = self.send(a, [("DEL", "absent"), ("PING",)])
         a.call("SET", "ran", "first")
         self.send(a, [("SET", "ran", "second")], held).close()
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         self.assertEqual(connected.read(), "+OK")
         a.wait_for_clients(2)
         self.assertEqual(a.call("MGET", "waited", "ran"), ["second", "second"])
@@ -121,23 +119,23 @@ class AbandonedWrites(AgentTest):
 
     def test_a_write_behind_a_blocking_command_spares_a_later_one(self) -> None:
         a, b = self.cluster("ab")
-        b.process.send_signal(signal.SIGSTOP)
+        b.pause()
         self.send(a, [("SET", "copied", 1), ("WAIT", 1, 0), ("SET", "wait", "old")]).close()
         # The end of this connection is behind more input than the agent reads.
         self.send(a, [("XREAD", "BLOCK", 0, "STREAMS", "t", "$"), *[("SET", "xread", "old" * 1000)] * 10]).close()
         self.assertEqual(a.call("MSET", "wait", "new", "xread", "new"), "+OK")
         a.publish(["wake"])
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         a.wait_for_clients(1)
         self.assertEqual(a.call("MGET", "wait", "xread"), ["new", "new"])
 
     def test_a_client_that_still_reads_learns_of_the_refusal(self) -> None:
         a, b = self.cluster("ab")
-        b.process.send_signal(signal.SIGSTOP)
+        b.pause()
         client = self.send(a, [("SET", "copied", 1), ("WAIT", 1, 0), ("SET", "k", "old"), ("GET", "k")])
         client.socket.shutdown(socket.SHUT_WR)
         a.call("SET", "k", "new")
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         self.assertRegex(client.rest(), rb"^\+OK\r\n:1\r\n-ERR OVERTAKEN .*\r\n\$3\r\nnew\r\n$")
 
     def test_a_write_behind_a_hung_disk_spares_a_later_one(self) -> None:
@@ -153,12 +151,12 @@ class AbandonedWrites(AgentTest):
 
     def test_a_write_behind_a_full_log_spares_a_later_one(self) -> None:
         a, b = self.cluster("ab", "--retain-bytes", "64KiB")
-        b.process.send_signal(signal.SIGSTOP)
+        b.pause()
         publishes = [("PUBLISH", "t", "x" * 10_000)] * 6
         self.send(a, [*publishes, ("SET", "plain", "old")]).close()
         self.send(a, [*publishes, ("MULTI",), ("PUBLISH", "t", 1), ("SET", "multi", "old"), ("EXEC",)]).close()
         self.assertEqual(a.call("MSET", "plain", "new", "multi", "new"), "+OK")
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         a.wait_for_clients(1)
         self.assertEqual(a.call("MGET", "plain", "multi"), ["new", "new"])
 
@@ -188,13 +186,12 @@ class AbandonedWrites(AgentTest):
     def test_a_write_in_the_queue_of_the_listener_spares_a_later_one(self) -> None:
         agent = self.agent()
         pooled = self.send(agent, [])
-        agent.process.send_signal(signal.SIGSTOP)
-        os.waitpid(agent.process.pid, os.WUNTRACED)
+        agent.pause()
         impatient = agent.client()
         impatient.send("SET", "k", "old")
         impatient.close()
         pooled.send("SET", "k", "new")
-        agent.process.send_signal(signal.SIGCONT)
+        agent.resume()
         self.assertEqual(pooled.read(), "+OK")
         agent.wait_for_clients(2)
         self.assertEqual(agent.call("GET", "k"), "new")
@@ -202,13 +199,12 @@ class AbandonedWrites(AgentTest):
     def test_a_write_in_the_queue_of_the_listener_follows_one_that_was_given_up(self) -> None:
         agent = self.agent()
         pooled = self.send(agent, [])
-        agent.process.send_signal(signal.SIGSTOP)
-        os.waitpid(agent.process.pid, os.WUNTRACED)
+        agent.pause()
         agent.client().close()  # The agent then accepts before it reads.
         for value in "first", "retry":
             client = pooled if value == "first" else agent.client()
             client.send("SET", "k", value)
             client.close()
-        agent.process.send_signal(signal.SIGCONT)
+        agent.resume()
         agent.wait_for_clients(1)
         self.assertEqual(agent.call("GET", "k"), "retry")

@@ -1,5 +1,4 @@
 """A wrong wall clock or a suspend neither loses values nor stops an agent from working."""
-import signal
 import time
 
 from harness import AgentTest, numbered
@@ -55,12 +54,12 @@ class Clocks(AgentTest):
         a = self.agent("a", "--horizon", "2s")
         b = self.agent("b", "--horizon", "2s", "--join", a.listen, environment=host.environment)
         self.wait_for_roster(a, b)
-        b.process.send_signal(signal.SIGSTOP)
+        b.pause()
         suspended_at = time.monotonic()
         a.stop()  # No connection survives a long suspend.
         a.start()
         a.publish(numbered("v", 10))
         time.sleep(8)
         host.set("suspended_seconds", time.monotonic() - suspended_at)
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         b.wait_for_status(delivered_total=10, gaps_total=0)

@@ -1,5 +1,4 @@
 """A client that sends requests and closes its socket, without reading the replies."""
-import signal
 import socket
 
 from harness import AgentTest, request
@@ -11,10 +10,10 @@ class ClosingClients(AgentTest):
     def send_and_close(self, agent, address, commands):
         """All commands have arrived, and the socket is closed, before the agent reads any."""
         client = self.connect(address)
-        agent.process.send_signal(signal.SIGSTOP)
+        agent.pause()
         client.socket.sendall(b"".join(request(*words) for words in commands))
         client.close()
-        agent.process.send_signal(signal.SIGCONT)
+        agent.resume()
 
     def test_every_request_that_has_arrived_is_executed(self):
         agent = self.agent("a", "--client-listen", "127.0.0.1:0", "--client-timeout", "1h")

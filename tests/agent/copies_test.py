@@ -49,9 +49,9 @@ class Copies(AgentTest):
         time.sleep(1)
         hub = next(member["name"] for member in json.loads(agents[0].cli("members", "--json").stdout) if member["hub"])
         original = next(agent for agent in agents if (agent.name == hub) == is_hub)
-        original.process.send_signal(signal.SIGSTOP)
+        original.pause()
         shutil.copytree(self.directory / original.name, self.directory / "copy")
-        original.process.send_signal(signal.SIGCONT)
+        original.resume()
         self.check_the_copy_becomes_a_member(original, [agent for agent in agents if agent is not original])
 
     def test_the_copy_of_a_running_agent_takes_a_new_id(self):

@@ -54,14 +54,14 @@ class NewDisk(AgentTest):
     def test_a_newcomer_does_not_end_the_wait(self) -> None:
         a, b = self.cluster("ab")
         self.lose_disk(a, b)
-        b.process.send_signal(signal.SIGSTOP)
+        b.pause()
         a.flags += ["--join", a.listen]
         a.start()
         c = self.agent("c", "--join", a.listen)
         self.wait_for_roster(a, c)
         for agent in a, c:
             self.assertRegex(agent.call("GET", "revoked"), "^-LOADING")
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         self.assertEqual([self.first_answer(agent) for agent in (a, c)], ["yes", "yes"])
 
     def test_the_first_steps_work_at_once(self) -> None:

@@ -1,6 +1,4 @@
 """After a start, the writes that could let an old value return wait for the first sync of the keys."""
-import signal
-
 from harness import AgentTest, request, wait_for
 
 
@@ -17,13 +15,13 @@ class FirstSync(AgentTest):
         c.stop()
         c.flags[1] = a.listen
         for agent, pipelines in (b, writes), (c, {"loading": [("SET", "loading", "new", "PX", 1)]}):
-            a.process.send_signal(signal.SIGSTOP)
+            a.pause()
             agent.start()
             clients = {key: agent.client() for key in pipelines}
             for key, client in clients.items():
                 client.socket.sendall(b"".join(request(*command) for command in pipelines[key]))
             self.assertEqual(agent.client().pipeline([("SET", "plain", 1), ("PUBLISH", "t", 1)]), ["+OK", 0])
-            a.process.send_signal(signal.SIGCONT)
+            a.resume()
             for key, client in clients.items():
                 self.assertIn([client.read() for _ in pipelines[key]][-1], ("+OK", ["+OK"], 1), key)
             agent.wait_for_status(ready=True)

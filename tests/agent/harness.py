@@ -5,6 +5,7 @@ import json
 import os
 import re
 import shutil
+import signal
 import socket
 import subprocess
 import sys
@@ -178,6 +179,14 @@ class Agent:
         self.process.kill()
         self.process.wait()
 
+    def pause(self):
+        """Returns when all threads have stopped. On a busy machine, some of them run on long after the signal."""
+        self.process.send_signal(signal.SIGSTOP)
+        os.waitpid(self.process.pid, os.WUNTRACED)
+
+    def resume(self):
+        self.process.send_signal(signal.SIGCONT)
+
     def stop(self):
         self.process.terminate()
         self.test.assertEqual(self.process.wait(PATIENCE), 0, self.log.read_text())
@@ -301,7 +310,8 @@ class AgentTest(unittest.TestCase):
     def cluster(self, names, *flags):
         first = self.agent(names[0], *flags)
         agents = [first, *(self.agent(name, "--join", first.listen, *flags) for name in names[1:])]
-        self.wait_for_roster(*agents)
+        for agent in agents:
+            agent.wait_for_status(members=len(agents), ready=True)
         return agents
 
     def lines(self, name):

@@ -9,7 +9,6 @@ BRUIT_SEEDS sets the number of seeds. A seed fixes the requests and the order of
 import contextlib
 import os
 import random
-import signal
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -92,17 +91,17 @@ class ImpatientClients(AgentTest):
 
         start = time.monotonic()
         if fault in ("restart", "kill"):
-            b.process.send_signal(signal.SIGSTOP)  # The first sync then has to wait.
+            b.pause()  # The first sync then has to wait.
             (a.stop if fault == "restart" else a.kill)()
             a.start()
             # A kill also loses the writes that were waiting, and a full disk fails them.
             self.excused.append((start if fault == "restart" else self.settled, time.monotonic()))
             await_failures()
-            b.process.send_signal(signal.SIGCONT)
+            b.resume()
         elif fault == "pause":
-            a.process.send_signal(signal.SIGSTOP)
+            a.pause()
             await_failures()
-            a.process.send_signal(signal.SIGCONT)
+            a.resume()
         else:
             host.set(fault)
             await_failures()

@@ -1,6 +1,5 @@
 """Keys through Redis commands and the command line, where the agent differs from Redis."""
 import json
-import signal
 import subprocess
 
 from harness import AGENT, AgentTest, readiness, wait_for
@@ -180,8 +179,7 @@ class Keys(AgentTest):
 
     def test_a_read_gives_up_on_a_paused_agent(self):
         a = self.agent()
-        a.process.send_signal(signal.SIGSTOP)
-        self.addCleanup(a.process.send_signal, signal.SIGCONT)
+        a.pause()
         ended = a.cli("get", "k", check=False)
         self.assertEqual(ended.returncode, 1)
         self.assertIn("has not answered", ended.stderr)

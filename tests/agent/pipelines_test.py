@@ -1,7 +1,6 @@
 """A pipeline shares its syncs whatever it mixes, keeps its order, and shows no write before that is durable."""
 import re
 import select
-import signal
 
 from harness import AgentTest, metrics, request, wait_for
 from host import Host
@@ -112,13 +111,13 @@ class Pipelines(AgentTest):
         self.start("--retain-bytes", "1MiB")
         b = self.agent("b", "--join", self.a.listen)
         self.wait_for_roster(self.a, b)
-        b.process.send_signal(signal.SIGSTOP)
+        b.pause()
         client = self.a.client()
         self.assertEqual(client.call("PUBLISH", "t", "x" * 400_000), 0)
         client.socket.sendall(request("PUBLISH", "t", "x" * 400_000) + request("SET", "k", "new"))
         wait_for(lambda: self.calls("publish") == 2)
         self.assertEqual(self.a.client().pipeline([("SET", "other", 1), ("GET", "k")]), ["+OK", "old"])
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         self.assertEqual([client.read(), client.read()], [0, "+OK"])
 
     def test_transactions_of_keys_and_messages_do_not_fill_the_log_of_a_sole_agent(self):

@@ -1,7 +1,6 @@
 """With default settings, a subscription resumes only in the place of one that the restart has ended."""
 import os
 import select
-import signal
 import socket
 
 from harness import PATIENCE, Agent, Client, numbered, request, wait_for
@@ -148,12 +147,11 @@ class OrderlyRestart(PlacesTest):
         self.subscriber(CHANNEL)
         self.restart(self.a)
         self.write("short")
-        self.a.process.send_signal(signal.SIGSTOP)
-        os.waitpid(self.a.process.pid, os.WUNTRACED)
+        self.a.pause()
         gone = self.a.client()
         gone.send(*CHANNEL)
         gone.close()
-        self.a.process.send_signal(signal.SIGCONT)
+        self.a.resume()
         self.a.publish(LONG)
         stalled = self.a.client()
         stalled.send(*CHANNEL)
@@ -208,7 +206,7 @@ class Crash(PlacesTest):
             wait_for(lambda: self.record.read_bytes() != before, "a new record")
         self.a.kill()
         self.host.set("writes_hang", 0)
-        b.process.send_signal(signal.SIGSTOP)
+        b.pause()
         self.a.start()
         self.a.publish(["held"])
         self.assertEqual(self.visit(), ["held"])

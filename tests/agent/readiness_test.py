@@ -1,6 +1,5 @@
 """When an agent is ready, what it says until then, and what a rollout that waits for it keeps."""
 import json
-import signal
 import socket
 import time
 
@@ -100,11 +99,11 @@ class Readiness(AgentTest):
         when_ready(a)
         time.sleep(5)  # An idle cluster is not isolated.
         self.assertTrue(status(a)["ready"])
-        b.process.send_signal(signal.SIGSTOP)
+        b.pause()
         wait_for(lambda: "--max-isolation" in status(a).get("problem", ""), "the isolation")
         self.assertFalse(status(a)["ready"])
         wait_for(lambda: "warning No other member was heard" in a.log.read_text(), "the warning")
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         when_ready(a)
 
 
@@ -135,11 +134,11 @@ class Replacement(AgentTest):
         old = self.agent("old", durable=False)
         new = self.agent("new", "--join", old.listen)
         when_ready(new)
-        new.process.send_signal(signal.SIGSTOP)
+        new.pause()
         old.client().pipeline([("SET", key, "x" * 100_000) for key in numbered("page", 100)])
         old.process.terminate()
         time.sleep(4)
-        new.process.send_signal(signal.SIGCONT)
+        new.resume()
         self.assertEqual(old.process.wait(PATIENCE), 0)
         self.assertEqual(new.call("DBSIZE"), 100)
 

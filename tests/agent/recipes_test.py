@@ -9,7 +9,6 @@ import os
 import random
 import shlex
 import shutil
-import signal
 import subprocess
 import sys
 import threading
@@ -330,12 +329,12 @@ class Others(AgentTest):
         self.assertTrue(synced.wait(PATIENCE))
         self.assertFalse(code["is_fresh"](cache, synced))
         wait_for(is_fresh_after_a_beat)
-        b.process.send_signal(signal.SIGSTOP)
+        b.pause()
         try:
             wait_for(lambda: not is_fresh_after_a_beat())
             self.assertTrue(synced.is_set())
         finally:
-            b.process.send_signal(signal.SIGCONT)
+            b.resume()
         wait_for(is_fresh_after_a_beat)
         stop.set()
         b.stop()

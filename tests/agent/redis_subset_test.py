@@ -1,7 +1,6 @@
 """What one redis-server cannot show: transactions under faults, counts across agents, and the codes of refusals."""
 import itertools
 import resource
-import signal
 import socket
 import sys
 import threading
@@ -154,9 +153,9 @@ class Cluster(AgentTest):
             expect(agent, 4, 1)
         leaver.close()
         expect(a, 3, 1)
-        c.process.send_signal(signal.SIGSTOP)
+        c.pause()
         expect(a, 2, 0)
-        c.process.send_signal(signal.SIGCONT)
+        c.resume()
         expect(a, 3, 1)
         c.stop()
         c.start()

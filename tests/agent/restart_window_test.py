@@ -1,6 +1,4 @@
 """--restart-window: subscriptions that begin soon after a start get the messages of the downtime."""
-import signal
-
 from harness import Agent, AgentTest, Client, numbered, request, wait_for
 from host import Host
 
@@ -82,11 +80,11 @@ class RestartWindow(WindowTest):
         a, b = self.cluster("ab", *WINDOW)
         b.kill()
         missed = a.publish(numbered("purge", 20))
-        a.process.send_signal(signal.SIGSTOP)
+        a.pause()
         b.start()
         client = b.client()
         self.assertEqual(self.messages(client, ("SUBSCRIBE", "t")), [])
-        a.process.send_signal(signal.SIGCONT)
+        a.resume()
         self.assertEqual([client.read()[2] for _ in missed], missed)
 
     def test_a_replay_may_exceed_the_buffer_of_a_client(self) -> None:
@@ -129,12 +127,12 @@ class DueMessages(WindowTest):
             topic = end.__name__
             purges = numbered("purge", 20)
             a.client().pipeline([("PUBLISH", topic, purge) for purge in purges])
-            a.process.send_signal(signal.SIGSTOP)
+            a.pause()
             clock.let_minutes_pass(15)
             b.start()
             early = b.client()
             self.assertEqual(self.messages(early, ("SUBSCRIBE", topic)), [])
-            a.process.send_signal(signal.SIGCONT)
+            a.resume()
             a.call("PUBLISH", topic, "marker")
             self.assertEqual(list(iter(lambda: early.read()[2], "marker")), purges)
             self.assertEqual(self.messages(b.client(), ("PSUBSCRIBE", topic + "*")), [*purges, "marker"])

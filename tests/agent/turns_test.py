@@ -1,5 +1,4 @@
 """The work for many clients is spread over many turns of the event loop, between which the others are served."""
-import signal
 from concurrent.futures import ThreadPoolExecutor
 
 from harness import AgentTest, numbered, request
@@ -87,8 +86,8 @@ class BusyClients(AgentTest):
         busy, other = agent.client(), agent.client()
         busy.pipeline([("MSET", *(word for key in numbered(first, 2000) for word in (key, 1))) for first in range(25)])
         other.call("PING")
-        agent.process.send_signal(signal.SIGSTOP)
+        agent.pause()
         busy.socket.sendall(request("KEYS", "mark") * 30)
         other.send("SET", "mark", 1)
-        agent.process.send_signal(signal.SIGCONT)
+        agent.resume()
         self.assertLess([busy.read() for _ in range(30)].count([]), 10)
