@@ -3,7 +3,7 @@ import contextlib
 import socket
 from collections.abc import Sequence
 
-from harness import Agent, AgentTest, Client, numbered, request
+from harness import Agent, AgentTest, Client, numbered, repeated_if_late, request
 from host import Host
 
 Command = tuple[object, ...]
@@ -110,10 +110,12 @@ class AbandonedWrites(AgentTest):
         a.wait_for_clients(2)
         self.assertEqual(a.call("MGET", "waited", "ran"), ["second", "second"])
 
+    @repeated_if_late
     def test_a_stop_executes_the_writes_that_wait_for_the_first_sync(self) -> None:
         a, _ = self.restart_without_peer()
         self.send(a, [("SET", "ban", "spam", "EX", 1000), ("INFO",), ("DEL", "other")]).close()
-        a.stop()
+        with self.within(2):  # A stop waits this long for the requests of clients that have gone.
+            a.stop()
         a.start()
         self.assertEqual(a.call("MGET", "ban", "other"), ["spam", "$-1"])
 

@@ -5,21 +5,23 @@ import subprocess
 import sys
 import time
 
-from harness import AGENT, PATIENCE, AgentTest, Client, wait_for
+from harness import AGENT, PATIENCE, AgentTest, Client, repeated_if_late, wait_for
 
 UNSHARE = ["unshare", "--net", "--map-root-user"]
 
 
 class SharedAddress(AgentTest):
+    @repeated_if_late
     def test_a_new_member_leaves_a_running_one_in_place_and_names_the_flag(self):
         a = self.agent("a")
         flags = ["--advertise", f"127.0.0.1:{self.reserve_port()}", "--join", a.listen]
         b = self.agent("b", *flags)
         self.wait_for_roster(a, b)
-        time.sleep(1)
-        c = self.agent("c", *flags)
-        for agent in b, c:
-            wait_for(lambda agent=agent: "with --advertise" in agent.log.read_text(), "the warning")
+        time.sleep(1)  # The record of b must be older than the start of c.
+        with self.within(3):  # Agent b has this long to show that it is running.
+            c = self.agent("c", *flags)
+            for agent in b, c:
+                wait_for(lambda agent=agent: "with --advertise" in agent.log.read_text(), "the warning")
         time.sleep(4)  # A predecessor would be removed by now.
         self.assertEqual([agent.status()["members"] for agent in (a, b, c)], [3, 3, 3])
         a.call("SET", "ban", 1)

@@ -9,7 +9,7 @@ import subprocess
 import time
 from pathlib import Path
 
-from harness import AGENT, PATIENCE, AgentTest, free_port, recipe, wait_for
+from harness import AGENT, PATIENCE, AgentTest, recipe, repeated_if_late, wait_for
 from host import Host
 
 PAGE = "agent/backup.md"
@@ -41,9 +41,10 @@ class Backups(AgentTest):
         a.client().pipeline([
             ("SET", "", ""), ("SET", bytes(range(256)), bytes(range(256)) * 4096), ("SET", "é\0\"\\", "\u2028:\r\n"),
             ("SET", "control", b"\1" * 2**20), ("SELECT", 15), ("SET", "session", "x", "EX", 3600),
-            ("SET", "touched", b"\xff"), ("EXPIRE", "touched", 60), *[("SET", number, 1) for number in range(2500)]])
+            ("SET", "touched", b"\xff"), ("EXPIRE", "touched", 3600), *[("SET", number, 1) for number in range(2500)]])
         before = state_of(a)
-        b.wait_for_status(keys=len(before), ready=True)
+        for agent in b, c:
+            agent.wait_for_status(keys=len(before))
         self.assertIn(f"exported {len(before)} keys", self.shell(b, recipe(PAGE, "export")).stderr)
         [file] = self.directory.glob("keys-*")
         self.assertEqual(file.stat().st_mode & 0o777, 0o600)
@@ -120,7 +121,7 @@ class Backups(AgentTest):
         self.assertRegex(ended.stderr, "line 2: .*--key-bytes.*\n.*incomplete: 1 of 2 keys")
 
     def test_a_failed_export_keeps_the_previous_file(self):
-        loading = self.agent("a", "--join", f"127.0.0.1:{free_port()}")
+        loading = self.agent("a", "--join", f"127.0.0.1:{self.reserve_port()}")
         (self.directory / "out").mkdir()
         (self.directory / "out/keys").write_bytes(GOOD)
         self.assertIn("does not have all keys", loading.cli("export", "out/keys", check=False).stderr)
@@ -146,6 +147,7 @@ class Backups(AgentTest):
         agent.start()
         self.assertRegex(self.import_bytes(agent, lines).stderr, "may be cut off.*Nothing was imported")
 
+    @repeated_if_late
     def test_a_good_file_is_not_replaced_by_mistake(self):
         a, b = self.cluster("ab")
         (self.directory / "keys").write_bytes(GOOD)
@@ -155,8 +157,9 @@ class Backups(AgentTest):
         b.call("SET", "old", 1)
         b.stop()
         a.stop()
-        b.start()
-        self.assertIn("not ready", b.cli("export", "keys", check=False).stderr)
+        with self.within(15):  # The agent waits this long for its silent peer.
+            b.start()
+            self.assertIn("not ready", b.cli("export", "keys", check=False).stderr)
         self.assertEqual((self.directory / "keys").read_bytes(), GOOD)
         b.cli("export", "keys", "--force")
         self.assertIn("old", self.lines("keys")[0])

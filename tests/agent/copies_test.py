@@ -1,18 +1,19 @@
 """Copies of a data directory, and of a process's memory, harm no other member."""
 import contextlib
-import json
 import os
 import shutil
 import signal
 import time
 
-from harness import AgentTest, numbered, wait_for
+from harness import AgentTest, members_with, numbered, wait_for
 from host import Host
 
 
 class Copies(AgentTest):
     def check_the_copy_becomes_a_member(self, original, others):
         """The directory "copy" is a copy of the original's."""
+        original.wait_for_status(ready=True)
+        time.sleep(2)  # Of two agents that have connected within two seconds, either may take the new id.
         original_id = original.status()["id"]
         copy = self.agent("copy", "--join", others[0].listen)
         wait_for(lambda: "new member id" in copy.log.read_text(), "the copy's new id")
@@ -40,15 +41,12 @@ class Copies(AgentTest):
         b.stop()
         shutil.copytree(self.directory / "b", self.directory / "copy")
         b.start()
-        b.wait_for_status(suspected_members=0)
-        time.sleep(2)
         self.check_the_copy_becomes_a_member(b, [a])
 
     def check_a_copy_of_a_running_agent(self, is_hub):
         agents = self.cluster("abc")
-        time.sleep(1)
-        hub = next(member["name"] for member in json.loads(agents[0].cli("members", "--json").stdout) if member["hub"])
-        original = next(agent for agent in agents if (agent.name == hub) == is_hub)
+        hubs = wait_for(lambda: set.intersection(*(set(members_with("hub", agent)) for agent in agents)), "a hub")
+        original = next(agent for agent in agents if (agent.name in hubs) == is_hub)
         original.pause()
         shutil.copytree(self.directory / original.name, self.directory / "copy")
         original.resume()

@@ -6,7 +6,7 @@ import stat
 import subprocess
 from pathlib import Path
 
-from harness import AGENT, PATIENCE, Agent, AgentTest, numbered, stats_in, wait_for
+from harness import AGENT, PATIENCE, Agent, AgentTest, numbered, repeated_if_late, stats_in, wait_for
 from restart_window_test import Clock, WindowTest
 
 RUN = ("run", "--key-file", "key", "--listen", "127.0.0.1:0", "--socket", "a.sock")
@@ -45,11 +45,13 @@ class NewDisk(AgentTest):
         shutil.rmtree(self.directory / agent.name)
         agent.awaits_peers = True
 
+    @repeated_if_late
     def test_the_first_agent_answers_only_with_the_keys_of_its_cluster(self) -> None:
         a, b = self.cluster("ab")
         self.lose_disk(a, b)
-        a.start()
-        self.assertEqual(self.first_answer(a), "yes")
+        with self.within(5):  # The agent waits this long to be dialled.
+            a.start()
+            self.assertEqual(self.first_answer(a), "yes")
 
     def test_a_newcomer_does_not_end_the_wait(self) -> None:
         a, b = self.cluster("ab")

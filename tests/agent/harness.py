@@ -1,5 +1,6 @@
 """Processes and a minimal RESP client for the tests of bruit-agent. BRUIT_AGENT names the program."""
 import contextlib
+import functools
 import http.client
 import json
 import os
@@ -26,6 +27,25 @@ def wait_for(condition, what="the condition"):
             raise AssertionError(f"timed out waiting for {what}")
         time.sleep(0.02)
     return result
+
+
+def repeated_if_late(test):
+    """Runs a test up to three times, as long as it fails after a block of within() has taken too long."""
+    @functools.wraps(test)
+    def run(self):
+        for _ in range(2):
+            self.was_late = False
+            try:
+                return test(self)
+            except (AssertionError, OSError) as error:
+                if not self.was_late:
+                    raise
+                print(f"\nRepeating {self.id()}, which was late and has failed: {error!s:.500}", file=sys.stderr)
+            self.doCleanups()
+            self.setUp()
+        return test(self)
+
+    return run
 
 
 def free_port():
@@ -62,6 +82,10 @@ def recipe(page, name):
     return re.search(rf"<!-- test: not here, recipe {re.escape(name)} -->\n```\w+\n(.*?)```", text, re.S)[1]
 
 
+def members_with(flag, agent):
+    return [member["name"] for member in json.loads(agent.call("BRUIT", "MEMBERS", "JSON")) if member[flag]]
+
+
 def readiness(agent):
     connection = http.client.HTTPConnection("127.0.0.1", agent.port_of("metrics"), timeout=PATIENCE)
     try:
@@ -75,6 +99,10 @@ def metrics(agent):
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     with opener.open(f"http://127.0.0.1:{agent.port_of('serving metrics')}/metrics", timeout=PATIENCE) as response:
         return dict(line.rsplit(" ", 1) for line in response.read().decode().splitlines() if line[0] != "#")
+
+
+def calls(agent, command):
+    return int(metrics(agent).get(f'bruit_commands_total{{command="{command}"}}', 0))
 
 
 class Client:
@@ -182,7 +210,7 @@ class Agent:
     def pause(self):
         """Returns when all threads have stopped. On a busy machine, some of them run on long after the signal."""
         self.process.send_signal(signal.SIGSTOP)
-        os.waitpid(self.process.pid, os.WUNTRACED)
+        self.test.assertTrue(os.WIFSTOPPED(os.waitpid(self.process.pid, os.WUNTRACED)[1]), self.log.read_text())
 
     def resume(self):
         self.process.send_signal(signal.SIGCONT)
@@ -243,6 +271,15 @@ class AgentTest(unittest.TestCase):
         self.directory = Path(tempfile.mkdtemp(prefix="bruit-agent-"))
         self.addCleanup(shutil.rmtree, self.directory, ignore_errors=True)
         self.write_secret("key", self.cli("keygen").stdout)
+
+    @contextlib.contextmanager
+    def within(self, seconds):
+        """Marks steps that race with a fixed time limit of the agent. The test needs @repeated_if_late."""
+        start = time.monotonic()
+        try:
+            yield
+        finally:
+            self.was_late |= time.monotonic() - start >= seconds
 
     def write_secret(self, name, text):
         (self.directory / name).write_text(text)

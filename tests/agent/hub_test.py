@@ -1,13 +1,8 @@
 """--avoid-hub, and the warning of a hub whose uplink is too slow."""
-import json
 import os
 
-from harness import Agent, AgentTest, wait_for
+from harness import Agent, AgentTest, members_with, wait_for
 from slow_link import SlowLink
-
-
-def members_with(flag: str, agent: Agent) -> list[str]:
-    return [member["name"] for member in json.loads(agent.call("BRUIT", "MEMBERS", "JSON")) if member[flag]]
 
 
 class Hub(AgentTest):

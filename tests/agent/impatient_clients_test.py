@@ -93,9 +93,10 @@ class ImpatientClients(AgentTest):
         if fault in ("restart", "kill"):
             b.pause()  # The first sync then has to wait.
             (a.stop if fault == "restart" else a.kill)()
+            # A kill also loses the writes that were waiting, and a full disk fails them. A stop gives them 2 s.
+            has_drained = fault == "restart" and time.monotonic() - start < 2
             a.start()
-            # A kill also loses the writes that were waiting, and a full disk fails them.
-            self.excused.append((start if fault == "restart" else self.settled, time.monotonic()))
+            self.excused.append((start if has_drained else self.settled, time.monotonic()))
             await_failures()
             b.resume()
         elif fault == "pause":

@@ -5,11 +5,10 @@ import select
 import subprocess
 import sys
 import threading
-import time
 import unittest
 from pathlib import Path
 
-from harness import AGENT, PATIENCE, AgentTest, wait_for
+from harness import AGENT, PATIENCE, AgentTest, calls, wait_for
 from host import Host
 from slow_link import SlowLink
 
@@ -182,12 +181,12 @@ class ConcurrentWrites(AgentTest):
 class Durability(AgentTest):
     def test_no_reply_shows_a_write_before_it_is_on_disk(self):
         host = Host(self)
-        a = self.agent("a", environment=host.environment)
+        a = self.agent("a", "--metrics-listen", "127.0.0.1:0", environment=host.environment)
         a.call("MSET", "flag", "old", "session", 1)
         host.set("disk_hangs")
         a.client().send("SET", "flag", "new")
         a.client().send("DEL", "session")
-        time.sleep(0.5)
+        wait_for(lambda: calls(a, "set") == calls(a, "del") == 1, "both writes")
         clients = []
         for commands in ([("MULTI",), ("GET", "flag"), ("EXPIRE", "absent", 9), ("EXEC",)],
                          [("MULTI",), ("DBSIZE",), ("PERSIST", "flag"), ("PUBLISH", "t", "v"), ("EXEC",)],

@@ -24,6 +24,13 @@ def publish_to_each(agent: Agent, channels: list[str], message: str) -> None:
         client.pipeline([("PUBLISH", channel, message) for channel in channels[first:first + 2000]])
 
 
+def let_run(agent: Agent, seconds: int) -> None:
+    """Sleeps, but does not count the time for which the agent or its disk has stalled."""
+    for step in range(10 * seconds):
+        agent.call("SET", "step", step)
+        time.sleep(0.1)
+
+
 class ManyChannels(WindowTest):
     def test_one_command_restores_all_that_a_client_may_have(self) -> None:
         agent = self.agent()
@@ -126,7 +133,7 @@ class ManySubscribers(WindowTest):
             b.wait_for_status(retained_values=published + len(names))
             self.assertEqual(self.count_wrong(clients, ["before"]), 0)
             if end == b.kill:
-                time.sleep(REPEATED_SECONDS_MAX)
+                let_run(b, REPEATED_SECONDS_MAX)
             end()
             for client in clients:
                 client.close()

@@ -1,12 +1,14 @@
 """Slow links and slow name lookups."""
+import json
 import time
 
-from harness import AgentTest, numbered, wait_for
+from harness import AgentTest, numbered, repeated_if_late, wait_for
 from host import Host
 from slow_link import SlowLink
 
 
 class Links(AgentTest):
+    @repeated_if_late
     def test_a_catch_up_over_a_slow_link_sends_each_value_once(self):
         count, size = 3, 1_000_000
         link = SlowLink(self, bytes_per_second=250_000)
@@ -15,7 +17,15 @@ class Links(AgentTest):
         a.publish([value.ljust(size) for value in numbered("v", count)])
         # No process listens at the advertised address, so all traffic takes the link.
         b = self.agent("b", "--advertise", f"127.0.0.1:{self.reserve_port()}", "--join", link.address)
-        wait_for(lambda: b.status()["delivered_total"] == count or link.carried > 2 * count * size, "the catch-up")
+
+        def has_ended():
+            delivered = json.loads(b.call("BRUIT", "STATUS", "JSON"))["delivered_total"]
+            return delivered == count or link.carried > 2 * count * size
+
+        while not has_ended():
+            carried = link.carried
+            with self.within(2):  # A sender closes a connection that is silent for 3 s, and sends its value again.
+                wait_for(lambda: link.carried > carried or has_ended(), "the catch-up")
         self.assertLess(link.carried, 1.2 * count * size)
         b.wait_for_status(delivered_total=count, gaps_total=0)
 

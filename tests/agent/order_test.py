@@ -1,7 +1,7 @@
 """A message follows the keys that its publisher wrote before it."""
 import time
 
-from harness import AgentTest, numbered, wait_for
+from harness import AgentTest, numbered, repeated_if_late, wait_for
 from slow_link import SlowLink
 
 NEW = "new" * 10_000
@@ -15,7 +15,7 @@ class Order(AgentTest):
         link.forward_to(a.port)
         b = self.agent("b", "--advertise", f"127.0.0.1:{self.reserve_port()}", "--join", link.address, *flags)
         b.wait_for_status(ready=True)
-        time.sleep(1)  # The journal of b records that it is complete.
+        b.call("SET", "other", 1)  # With this write, the journal of b records that it is complete.
         b.stop()
         keys = numbered("page", 100)
         a.client().pipeline([("SET", key, NEW) for key in keys])
@@ -51,13 +51,17 @@ class Order(AgentTest):
         self.assertGreater(min(b.status()["key_waits_total"], b.status()["gaps_total"]), 0)
         self.assertNotRegex(b.log.read_text(), " warning (?!not ready)")
 
+    @repeated_if_late
     def test_a_limit_of_zero_turns_the_order_off(self):
-        b, stale = self.announce_while_apart("--max-key-wait", "0")
+        with self.within(2):  # The writes arrive after 3 s.
+            b, stale = self.announce_while_apart("--max-key-wait", "0")
         self.assertGreater(stale, 0)
         b.wait_for_status(key_waits_total=0)
 
+    @repeated_if_late
     def test_a_wait_beyond_the_limit_is_counted_and_logged(self):
-        b, stale = self.announce_while_apart("--max-key-wait", "100ms")
+        with self.within(2):
+            b, stale = self.announce_while_apart("--max-key-wait", "100ms")
         self.assertGreater(stale, 0)
         b.wait_for_status(key_waits_abandoned_total=1)
         self.assertIn("subscribers may have read old keys", b.log.read_text())

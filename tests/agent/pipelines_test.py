@@ -2,7 +2,7 @@
 import re
 import select
 
-from harness import AgentTest, metrics, request, wait_for
+from harness import AgentTest, calls, metrics, request, wait_for
 from host import Host
 
 ROUNDS = 60
@@ -30,15 +30,12 @@ class Pipelines(AgentTest):
         self.a = self.agent("a", "--metrics-listen", "127.0.0.1:0", *flags, environment=self.host.environment)
         self.assertEqual(self.a.call("SET", "k", "old"), "+OK")
 
-    def calls(self, command):
-        return int(metrics(self.a).get(f'bruit_commands_total{{command="{command}"}}', 0))
-
     def stage(self, client, requests):
         """Returns when the agent has executed all requests, although its disk has completed no write."""
         self.host.set("writes_hang")
-        before = self.calls("echo")
+        before = calls(self.a, "echo")
         client.socket.sendall(b"".join(request(*words) for words in [*requests, ("ECHO", "end")]))
-        wait_for(lambda: self.calls("echo") > before, "the end of the pipeline")
+        wait_for(lambda: calls(self.a, "echo") > before, "the end of the pipeline")
         self.assertFalse(has_reply(client))
 
     def replies(self, client, count):
@@ -115,7 +112,7 @@ class Pipelines(AgentTest):
         client = self.a.client()
         self.assertEqual(client.call("PUBLISH", "t", "x" * 400_000), 0)
         client.socket.sendall(request("PUBLISH", "t", "x" * 400_000) + request("SET", "k", "new"))
-        wait_for(lambda: self.calls("publish") == 2)
+        wait_for(lambda: calls(self.a, "publish") == 2)
         self.assertEqual(self.a.client().pipeline([("SET", "other", 1), ("GET", "k")]), ["+OK", "old"])
         b.resume()
         self.assertEqual([client.read(), client.read()], [0, "+OK"])

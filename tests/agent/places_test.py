@@ -3,7 +3,7 @@ import os
 import select
 import socket
 
-from harness import PATIENCE, Agent, Client, numbered, request, wait_for
+from harness import PATIENCE, Agent, Client, numbered, repeated_if_late, request, wait_for
 from host import Host
 from restart_window_test import WINDOW, WindowTest
 
@@ -11,6 +11,7 @@ Command = tuple[str, ...]
 CHANNEL, EVENTS = ("SUBSCRIBE", "t"), ("SUBSCRIBE", "__keyevent@0__:set")
 KINDS: list[Command] = [CHANNEL, ("PSUBSCRIBE", "t*"), ("SSUBSCRIBE", "t"), EVENTS]
 LONG = numbered("x" * 5000, 400)  # They exceed the socket of a client that does not read.
+CLOSED_SECONDS = 5  # A subscription counts this long after its connection has closed.
 
 
 class PlacesTest(WindowTest):
@@ -107,32 +108,38 @@ class OrderlyRestart(PlacesTest):
         self.a.call("PUBLISH", "u", "u2")
         self.assertEqual(self.visit(("SUBSCRIBE", "u", "t")), ["t1", "u2"])
 
+    @repeated_if_late
     def test_a_closed_connection_counts_for_five_seconds(self) -> None:
         self.close(self.subscriber(("SUBSCRIBE", "u")))
         self.host.set("suspended_seconds", -6)
         client = self.subscriber(CHANNEL)
         self.write("read")
         self.assertEqual(client.read()[2], "read")
-        self.close(client)
-        self.a.client().pipeline([("PUBLISH", channel, "held") for channel in "tu"])
-        self.restart(self.a)
+        with self.within(CLOSED_SECONDS):
+            self.close(client)
+            self.a.client().pipeline([("PUBLISH", channel, "held") for channel in "tu"])
+            self.restart(self.a)
         self.assertEqual([self.visit(("SUBSCRIBE", channel)) for channel in "tu"], [["held"], []])
 
+    @repeated_if_late
     def test_a_closed_connection_keeps_what_it_has_not_read(self) -> None:
         client = self.subscriber(CHANNEL)
         self.write("unread")
         self.assertTrue(select.select([client.socket], [], [], PATIENCE)[0])
-        self.close(client)
-        self.restart(self.a)
+        with self.within(CLOSED_SECONDS):
+            self.close(client)
+            self.restart(self.a)
         self.assertEqual(self.visit(), ["unread"])
 
+    @repeated_if_late
     def test_a_client_that_keeps_reconnecting_leaves_one_place(self) -> None:
-        for text in numbered("reply", 5):
-            client = self.subscriber(CHANNEL)
-            self.write(text)
-            self.assertEqual(client.read()[2], text)
-            self.close(client)
-        self.restart(self.a)
+        with self.within(CLOSED_SECONDS):
+            for text in numbered("reply", 5):
+                client = self.subscriber(CHANNEL)
+                self.write(text)
+                self.assertEqual(client.read()[2], text)
+                self.close(client)
+            self.restart(self.a)
         self.write("held")
         self.assertEqual([self.visit() for _ in range(2)], [["held"], []])
 
@@ -281,6 +288,7 @@ class Record(PlacesTest):
             self.write(str(number))
             self.assertEqual([self.visit() for _ in range(3)], [[str(number)]] * 3)
         self.assertEqual(self.a.log.read_text().count("subscriptions is unreadable, damaged"), 1)
+        self.messages(self.a.client(), CHANNEL)  # It replaces the last visit, which counts only for a while.
         self.restart(self.a)
         self.write("held")
         self.assertEqual([self.visit() for _ in range(2)], [["held"], []])

@@ -3,7 +3,7 @@ import json
 import socket
 import time
 
-from harness import PATIENCE, AgentTest, numbered, wait_for
+from harness import PATIENCE, AgentTest, numbered, repeated_if_late, wait_for
 from host import Host
 from slow_link import SlowLink
 
@@ -83,7 +83,7 @@ class Readiness(AgentTest):
         b = self.agent("b", "--join", a.listen)
         wait_for(lambda: "the keys of a" in status(b).get("problem", ""), "the cause in the status")
         self.assertEqual(when_ready(b)["keys"], 1)
-        wait_for(lambda: b.log.read_text().endswith("info ready\n"))
+        wait_for(lambda: " info ready\n" in b.log.read_text())
 
     def test_leave_on_stop_hands_the_keys_of_a_disk_over_and_the_last_holder_warns(self):
         a, b = self.cluster("ab", "--leave-on-stop")
@@ -96,9 +96,15 @@ class Readiness(AgentTest):
 
     def test_max_isolation_fails_readiness_only_while_no_peer_is_heard(self):
         a, b = self.cluster("ab", "--max-isolation", "2s")
-        when_ready(a)
-        time.sleep(5)  # An idle cluster is not isolated.
-        self.assertTrue(status(a)["ready"])
+
+        def stays_ready():
+            for _ in range(25):
+                time.sleep(0.2)
+                if not status(a)["ready"]:
+                    return False
+            return True
+
+        wait_for(stays_ready, "five idle seconds without isolation")  # A stall of either agent is an isolation.
         b.pause()
         wait_for(lambda: "--max-isolation" in status(a).get("problem", ""), "the isolation")
         self.assertFalse(status(a)["ready"])
@@ -130,20 +136,24 @@ class Replacement(AgentTest):
         old.stop()
         self.assert_delivers(new, self.values)
 
+    @repeated_if_late
     def test_a_stop_outlasts_a_short_pause_of_the_peer(self):
         old = self.agent("old", durable=False)
         new = self.agent("new", "--join", old.listen)
         when_ready(new)
         new.pause()
         old.client().pipeline([("SET", key, "x" * 100_000) for key in numbered("page", 100)])
-        old.process.terminate()
-        time.sleep(4)
-        new.resume()
-        self.assertEqual(old.process.wait(PATIENCE), 0)
+        with self.within(8):  # The agent waits this long for a peer that does not reply.
+            old.process.terminate()
+            time.sleep(4)
+            new.resume()
+            self.assertEqual(old.process.wait(PATIENCE), 0)
         self.assertEqual(new.call("DBSIZE"), 100)
 
+    @repeated_if_late
     def test_a_handover_that_was_asked_for_fails_and_names_what_is_left(self):
-        old, _ = self.start_both("--handover-timeout", "200ms")
-        old.process.terminate()
-        self.assertEqual(old.process.wait(PATIENCE), 1)
+        with self.within(4):
+            old, _ = self.start_both("--handover-timeout", "200ms")
+            old.process.terminate()
+            self.assertEqual(old.process.wait(PATIENCE), 1)
         self.assertRegex(old.log.read_text(), "handover of its messages .*retained: 1000.*--handover-timeout")

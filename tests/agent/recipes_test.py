@@ -16,7 +16,7 @@ import time
 import unittest
 from pathlib import Path
 
-from harness import AGENT, PATIENCE, AgentTest, recipe, wait_for
+from harness import AGENT, PATIENCE, AgentTest, recipe, repeated_if_late, wait_for
 
 try:
     import redis
@@ -215,6 +215,7 @@ class Bans(AgentTest):
         self.assert_denies("203.0.113.3/32")
 
     @unittest.skipUnless(FAIL2BAN, "fail2ban is missing; ./check --all unpacks it on Debian")
+    @repeated_if_late
     def test_a_ban_follows_an_increased_bantime_and_expires_without_its_host(self):
         server = Fail2ban(self, self.a, brief="bantime = 3",
                           ssh="bantime = 2\nbantime.increment = true\nbantime.multipliers = 1 1800")
@@ -225,8 +226,9 @@ class Bans(AgentTest):
         watcher = self.b.client()
         watcher.call("BRUIT", "WATCH", "ban:*/brief")
         self.assertEqual([watcher.read(), watcher.read()], [["reset"], ["synced"]])
-        server.client("set", "brief", "banip", "203.0.113.2")
-        self.assertEqual(watcher.read()[2], "203.0.113.2")
+        with self.within(3):  # A watch does not report a key that has expired already.
+            server.client("set", "brief", "banip", "203.0.113.2")
+            self.assertEqual(watcher.read()[2], "203.0.113.2")
         server.process.kill()
         self.a.stop()
         self.assertEqual(watcher.read()[0], "del")
@@ -345,7 +347,6 @@ class Others(AgentTest):
         code, cache = {}, dict.fromkeys([b"before", b"during", b"untouched"], b"old")
         exec(recipe("agent/recipes.md", "announcements"), code)
         a, b = self.cluster("ab")
-        b.wait_for_status(ready=True)
         writer = self.python_client(a)
 
         def listen(client):

@@ -6,7 +6,7 @@ import sys
 import threading
 import unittest
 
-from harness import AgentTest, request, wait_for
+from harness import AgentTest, repeated_if_late, request, wait_for
 
 MEBIBYTE = 2**20
 
@@ -41,13 +41,15 @@ class Transactions(AgentTest):
         self.assertEqual(transaction(client, ("XLEN", "t"), *largest, ("XLEN", "t")), [0, 0, 0, 0, 0, 4])
         wait_for(lambda: b.call("XLEN", "t") == 4)
 
+    @repeated_if_late
     def test_replies_keep_their_order_around_transactions_and_counts(self):
         a, b = self.cluster("ab")
         b.client().call("SUBSCRIBE", "c")
         batch = [("PUBLISH", "t", 1), ("MULTI",), ("PUBSUB", "NUMSUB", "c"), ("PUBLISH", "t", 2), ("XLEN", "t"),
                  ("EXEC",), ("PUBLISH", "t", 3), ("PUBSUB", "NUMSUB"), ("PUBLISH", "t", 4)]
         expected = [[0, "+OK", "+QUEUED", "+QUEUED", "+QUEUED", [["c", 1], 0, length], 0, [], 0] for length in (2, 6)]
-        self.assertEqual(a.client().pipeline(batch * 2), expected[0] + expected[1])
+        with self.within(1):  # A count leaves out an agent that takes longer to reply.
+            self.assertEqual(a.client().pipeline(batch * 2), expected[0] + expected[1])
 
     def test_a_half_closed_client_gets_the_reply_and_an_open_transaction_is_discarded(self):
         agent = self.agent()

@@ -5,6 +5,7 @@ BRUIT_OLD_AGENT names the program of the previous release, and adds a rolling up
 """
 import contextlib
 import itertools
+import math
 import os
 import random
 import socket
@@ -23,6 +24,7 @@ SUBSCRIPTIONS = {"plain": ("SUBSCRIBE", "plain"), "pattern": ("PSUBSCRIBE", "pat
 PADDING = {"slow": " " * 4000}  # STALLED_MESSAGES of these exceed the receive buffer of a SlowSubscriber.
 STALLED_MESSAGES = 60
 STEPS = 20
+DRAIN_SECONDS = 1  # A stop waits this long for its subscribers.
 
 
 def shut_down(*sockets):
@@ -59,7 +61,7 @@ class Subscriber:
         self.agent, self.topic = agent, topic
         self.kills = 0  # of its agent
         self.received = {}  # The value of `kills` when each message last arrived.
-        self.repeats = []  # Those without a kill in between.
+        self.repeats = []  # Those without a kill in between, unless a stop had given up on their receipt.
         self.connect()
 
     def open(self):
@@ -74,6 +76,7 @@ class Subscriber:
 
     def connect(self):
         self.client, self.has_answered = self.open(), threading.Event()
+        self.drained_at = math.inf  # A stopping agent may repeat what the subscriber reads later than this.
         self.agent.test.addCleanup(shut_down, self.client.socket)  # close() would wait for the thread.
         self.client.call(*SUBSCRIPTIONS[self.topic])
         self.thread = threading.Thread(target=self.listen, daemon=True)
@@ -91,7 +94,7 @@ class Subscriber:
                 number = reply[-1].rstrip(" .")
                 if self.received.get(number) == self.kills:
                     self.repeats.append(number)
-                self.received[number] = self.kills
+                self.received[number] = self.kills if time.monotonic() < self.drained_at else None
                 self.pause()
 
     def catch_up(self):
@@ -170,8 +173,10 @@ class RestartChaos(AgentTest):
 
     def restart(self, agent, is_kill):
         """Returns the agent's subscribers, none of which is connected."""
-        agent.kill() if is_kill else agent.stop()
         subscribers = [subscriber for subscriber in self.subscribers if subscriber.agent is agent]
+        for subscriber in subscribers:
+            subscriber.drained_at = time.monotonic() + DRAIN_SECONDS
+        agent.kill() if is_kill else agent.stop()
         for subscriber in subscribers:
             subscriber.end()
             subscriber.kills += is_kill

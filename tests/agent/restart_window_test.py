@@ -1,9 +1,10 @@
 """--restart-window: subscriptions that begin soon after a start get the messages of the downtime."""
-from harness import Agent, AgentTest, Client, numbered, request, wait_for
+from harness import Agent, AgentTest, Client, numbered, repeated_if_late, request, wait_for
 from host import Host
 
 WINDOW = ("--restart-window", "10m")
 NO_WINDOW = ("--restart-window", "0s")
+RESUMPTION_SECONDS = 5  # The subscriptions of a connection resume for this long after its first one.
 
 
 class Clock:
@@ -22,8 +23,7 @@ class Clock:
 class WindowTest(AgentTest):
     def messages(self, client: Client, *commands: tuple[str, ...]) -> list[str]:
         """Sends the commands, and returns the messages that precede the reply to a final PING."""
-        for command in (*commands, ("PING",)):
-            client.send(*command)
+        client.socket.sendall(b"".join(request(*command) for command in (*commands, ("PING",))))
         replies = iter(client.read, ["pong", ""])
         return [reply[-1] for reply in replies if reply[0] in ("message", "pmessage", "smessage")]
 
@@ -50,13 +50,15 @@ class RestartWindow(WindowTest):
         b.wait_for_status(retained_values=4)
         return a, b
 
+    @repeated_if_late
     def test_each_kind_of_subscription_gets_its_messages_once(self) -> None:
         a, b = self.restart_while_publishing(*WINDOW)
         client = b.client()
-        self.assertEqual(self.messages(client, ("SUBSCRIBE", "t", "quiet")), ["t1", "t2"])
-        self.assertEqual(self.messages(client, ("SUBSCRIBE", "t", "u")), ["u1"])
-        self.assertEqual(self.messages(client, ("SSUBSCRIBE", "t")), ["s1"])
-        self.assertEqual(self.messages(client, ("PSUBSCRIBE", "[tu]")), ["t1", "u1", "t2"])
+        with self.within(RESUMPTION_SECONDS):
+            self.assertEqual(self.messages(client, ("SUBSCRIBE", "t", "quiet")), ["t1", "t2"])
+            self.assertEqual(self.messages(client, ("SUBSCRIBE", "t", "u")), ["u1"])
+            self.assertEqual(self.messages(client, ("SSUBSCRIBE", "t")), ["s1"])
+            self.assertEqual(self.messages(client, ("PSUBSCRIBE", "[tu]")), ["t1", "u1", "t2"])
         a.call("PUBLISH", "t", "t3")
         b.wait_for_status(retained_values=5)
         self.assertEqual(self.messages(client), ["t3", "t3"])
@@ -256,6 +258,7 @@ class DueKeyEvents(WindowTest):
         return sorted(f"{reply[-2].split(':', 1)[1]} {reply[-1]}" for reply in iter(client.read, ["pong", ""])
                       if reply[0] in ("message", "pmessage"))
 
+    @repeated_if_late
     def test_each_subscription_gets_the_changes_of_the_downtime_once(self) -> None:
         a, b = self.cluster("ab", *WINDOW)
         client = b.client()
@@ -268,11 +271,12 @@ class DueKeyEvents(WindowTest):
         wait_for(lambda: b.client().pipeline([("MGET", "changed", "new", "deleted"), ("SELECT", 3), ("GET", "far")])
                  == [["2", "1", "$-1"], "+OK", "1"])
         client = b.client()
-        self.assertEqual(self.events(client, ("PSUBSCRIBE", "__keyspace@0__:*")),
-                         ["changed set", "deleted del", "new set"])
-        self.assertEqual(self.events(client, ("SUBSCRIBE", "__keyevent@0__:del")), ["del deleted"])
-        self.assertEqual(self.events(client, ("SUBSCRIBE", "__keyspace@0__:new", "__keyspace@0__:ne")), ["new set"])
-        self.assertEqual(self.events(client, ("PSUBSCRIBE", "__key*@3__:*", "*")), ["far set", "set far"])
+        with self.within(RESUMPTION_SECONDS):
+            self.assertEqual(self.events(client, ("PSUBSCRIBE", "__keyspace@0__:*")),
+                             ["changed set", "deleted del", "new set"])
+            self.assertEqual(self.events(client, ("SUBSCRIBE", "__keyevent@0__:del")), ["del deleted"])
+            self.assertEqual(self.events(client, ("SUBSCRIBE", "__keyspace@0__:new", "__keyspace@0__:ne")), ["new set"])
+            self.assertEqual(self.events(client, ("PSUBSCRIBE", "__key*@3__:*", "*")), ["far set", "set far"])
         transaction = ("MULTI",), ("SUBSCRIBE", "__keyevent@0__:set"), ("EXEC",)
         self.assertEqual(self.events(b.client(), *transaction), ["set changed", "set new"])
         self.assertEqual(b.status()["reader_gaps_total"], 0)

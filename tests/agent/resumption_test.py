@@ -1,7 +1,7 @@
 """Within the restart window, only the subscriptions that a client makes at once get the past."""
-from harness import numbered
+from harness import numbered, repeated_if_late
 from host import Host
-from restart_window_test import WINDOW, WindowTest
+from restart_window_test import RESUMPTION_SECONDS, WINDOW, WindowTest
 
 KINDS = ("SUBSCRIBE", "t"), ("PSUBSCRIBE", "t*"), ("SSUBSCRIBE", "t"), ("SUBSCRIBE", "__keyevent@0__:set")
 
@@ -44,12 +44,14 @@ class Resumption(WindowTest):
             self.let_seconds_pass(1)
         self.assertEqual(self.messages(self.client, *KINDS), [])
 
+    @repeated_if_late
     def test_thousands_of_channels_resume_however_long_that_takes(self) -> None:
         groups = [numbered(group, 100) for group in numbered("group", 20)]
         self.a.client().pipeline([("PUBLISH", name, name) for group in groups for name in group])
         for group in groups:
-            self.assertEqual(self.messages(self.client, *(("SUBSCRIBE", name) for name in group)), group)
-            self.let_seconds_pass(1)
+            with self.within(RESUMPTION_SECONDS - 1):
+                self.let_seconds_pass(1)
+                self.assertEqual(self.messages(self.client, *(("SUBSCRIBE", name) for name in group)), group)
 
     def test_a_slow_replay_does_not_use_up_the_time(self) -> None:
         self.a.client().pipeline([("PUBLISH", "large", "x" * 50_000)] * 40)

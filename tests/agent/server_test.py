@@ -46,8 +46,10 @@ class Requests(AgentTest):
 
     def test_clients_beyond_the_limit_are_refused(self):
         agent = self.agent("a", "--max-clients", "3")
-        clients = [agent.client() for _ in range(4)]
-        self.assertEqual(clients[3].read(), "-ERR max number of clients reached")
+        first = agent.client()
+        wait_for(lambda: "connected_clients:1\r" in first.call("INFO", "clients"), "the end of the earlier sessions")
+        self.assertEqual([agent.client().call("PING") for _ in range(2)], ["+PONG"] * 2)
+        self.assertEqual(agent.client().read(), "-ERR max number of clients reached")
 
     def test_the_unread_replies_of_all_clients_are_limited(self):
         agent = self.agent("a", "--client-timeout", "1h", durable=False)

@@ -108,7 +108,7 @@ class Subscribe(AgentTest):
         self.assertIn("standard input", agent.cli("publish", "t", preexec_fn=lambda: os.close(0), check=False).stderr)
 
     def test_recipe_purges_flushes_after_an_absence_longer_than_the_retention(self):
-        a, b, _ = self.cluster("abc", "--retain-for", "2s")
+        a, b, c = self.cluster("abc")
         cache = self.directory / "cache"
         cache.mkdir()
         odd = ["https://example.org/a/b?c", "x" * 300, "../key", "$(touch injected)", "line\n", "zero\0byte"]
@@ -121,9 +121,13 @@ class Subscribe(AgentTest):
         a.client().pipeline([("PUBLISH", "purges", key) for key in ["not cached", *odd]])
         wait_for(lambda: set(cache.iterdir()) == {files["two"], files["three"]}, "the purges")
         b.kill()
-        a.cli("publish", "purges", "two")
-        wait_for(lambda: a.status()["retained_values"] == 0)
-        time.sleep(1)
+        self.assertEqual(a.client().pipeline([("PUBLISH", "purges", "two"), ("WAIT", 1, 0)]), [0, 1])
+        for agent in a, b, c:  # An earlier short retention could have dropped the purges before they were read.
+            agent.flags += ["--retain-for", "1s"]
+        for agent in a, c:
+            agent.stop()
+            agent.start()
+            agent.wait_for_status(retained_values=0)
         b.start()
         wait_for(lambda: not any(cache.iterdir()), "the flush")
         self.assertEqual(strict.wait(PATIENCE), 3)

@@ -31,19 +31,25 @@ class Watch(AgentTest):
         client = self.a.client()
         self.assertEqual(client.call("BRUIT", "WATCH", "ban:*"), "+OK")
         self.assertEqual([client.read() for _ in range(3)], [["reset"], ["set", "ban:1", "x", -1], ["synced"]])
-        self.a.call("SET", "ban:2", "y", "PX", 1500)
+        self.a.call("SET", "ban:2", "y", "EX", 3600)
         self.assertEqual(client.read()[:3], ["set", "ban:2", "y"])
-        self.assertEqual(client.read(), ["del", "ban:2"])
+        self.a.call("SET", "ban:2", "z", "PX", 100)
+        push = client.read()
+        if push[:3] == ["set", "ban:2", "z"]:  # The value may have expired before it was sent.
+            push = client.read()
+        self.assertEqual(push, ["del", "ban:2"])
         self.assertRegex(client.call("GET", "ban:1"), "^-ERR .*watches keys")
         self.assertEqual(client.call("RESET"), "+RESET")
         self.assertEqual(client.pipeline([("DEL", "ban:1"), ("PING",)]), [1, "+PONG"])
 
     def test_a_client_that_pauses_stays_connected_and_gets_the_latest_values(self):
-        agent = self.agent("b", "--client-timeout", "100ms", durable=False)
-        client, writer = agent.client(), agent.client()
+        source = self.agent("source", durable=False)  # The short timeout could close the connection of a writer.
+        agent = self.agent("b", "--join", source.listen, "--client-timeout", "100ms", durable=False)
+        agent.wait_for_status(ready=True)
+        client, writer = agent.client(), source.client()
         client.call("BRUIT", "WATCH", "*")
         for number in range(300):
-            writer.call("SET", "k", f"{number:100000}")
+            self.assertEqual(writer.pipeline([("SET", "k", f"{number:100000}"), ("WAIT", 1, 0)]), ["+OK", 1])
         time.sleep(0.3)
         pushes = 0
         while client.read()[2:3] != [f"{299:100000}"]:
