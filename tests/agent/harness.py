@@ -201,7 +201,9 @@ class Agent:
 
     def answers(self):
         assert self.process.poll() is None, self.log.read_text()
-        return self.test.cli("status", "--socket", self.socket, check=False).returncode == 0
+        with contextlib.suppress(OSError):
+            return bool(self.status())
+        return False
 
     def kill(self):
         self.process.kill()
@@ -237,13 +239,13 @@ class Agent:
         return self.test.spawn(AGENT, "subscribe", "--socket", self.socket, *words)
 
     def status(self):
-        return json.loads(self.cli("status", "--json").stdout)
+        return json.loads(self.call("BRUIT", "STATUS", "JSON"))
 
     def wait_for_status(self, **expected):
         found = {}
 
         def matches():
-            status = json.loads(self.call("BRUIT", "STATUS", "JSON"))
+            status = self.status()
             found.update((key, status[key]) for key in expected)
             return found == expected
 

@@ -1,11 +1,23 @@
 """Host: changes what one agent sees of its machine, through the preloaded library host.c."""
+import atexit
+import functools
 import os
 import shutil
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 from harness import PATIENCE, lines_of, wait_for
+
+
+@functools.cache
+def built_library():
+    library = Path(tempfile.mkdtemp(prefix="bruit-host-")) / "host.so"
+    atexit.register(shutil.rmtree, library.parent)
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, Path(__file__).with_name("host.c"), "-ldl"],
+                   check=True, timeout=PATIENCE)
+    return library
 
 
 class Host:
@@ -16,10 +28,7 @@ class Host:
             test.skipTest("a preloaded library needs Linux, cc and a build without sanitizers")
         self.directory = test.directory / "host"
         self.directory.mkdir()
-        library = self.directory / "host.so"
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, Path(__file__).with_name("host.c"), "-ldl"],
-                       check=True, timeout=PATIENCE)
-        self.environment = {"LD_PRELOAD": str(library), "BRUIT_TEST_HOST": str(self.directory)}
+        self.environment = {"LD_PRELOAD": str(built_library()), "BRUIT_TEST_HOST": str(self.directory)}
 
     def set(self, control, value=1):
         """host.c has the names of the controls."""

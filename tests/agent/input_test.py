@@ -99,7 +99,7 @@ class Settings(AgentTest):
         self.assertIn("new.key exists", self.cli("keygen", "new.key", check=False).stderr)
         self.assertEqual(file.read_text(), key)
         self.assertIn("cannot create", self.cli("keygen", "missing/new.key", check=False).stderr)
-        self.assertTrue(self.agent("a", "--key-file", "new.key").status()["ready"])
+        self.agent("a", "--key-file", "new.key").wait_for_status(ready=True)
 
 
 class Commands(AgentTest):

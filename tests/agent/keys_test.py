@@ -1,6 +1,7 @@
 """Keys through Redis commands and the command line, where the agent differs from Redis."""
 import json
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 from harness import AGENT, AgentTest, readiness, wait_for
 from host import Host
@@ -92,10 +93,10 @@ class Keys(AgentTest):
             self.assertRegex(client.call(*words), "^-LOADING ", words)
         self.assertIn("loading:0", client.call("INFO"))
         self.assertEqual(readiness(b), 503)
-        for command in "get", "list", "del":
-            ended = b.cli(command, "k", check=False)
-            self.assertEqual((ended.returncode, ended.stdout), (1, ""))
-            self.assertIn("--map-accept-incomplete", ended.stderr)
+        with ThreadPoolExecutor(3) as pool:  # Each command waits for 10 s.
+            for ended in pool.map(lambda command: b.cli(command, "k", check=False), ["get", "list", "del"]):
+                self.assertEqual((ended.returncode, ended.stdout), (1, ""))
+                self.assertIn("--map-accept-incomplete", ended.stderr)
 
         (self.directory / "c.toml").write_text("map-accept-incomplete = true\n")
         for name, flags in ("c", ["--config", "c.toml"]), ("d", ["--map-accept-incomplete"]):

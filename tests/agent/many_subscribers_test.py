@@ -32,17 +32,21 @@ def let_run(agent: Agent, seconds: int) -> None:
 
 
 class ManyChannels(WindowTest):
+    def check_replies(self, client: Client, command: str, channels: list[str], counts: range) -> None:
+        client.send(command, *channels)
+        start = f"*3\r\n${len(command)}\r\n{command}\r\n"
+        expected = "".join(f"{start}${len(name)}\r\n{name}\r\n:{count}\r\n" for name, count in zip(channels, counts))
+        self.assertTrue(client.file.read(len(expected)) == expected.encode(), command)
+
     def test_one_command_restores_all_that_a_client_may_have(self) -> None:
         agent = self.agent()
         channels = [name.ljust(255, ".") for name in numbered("user", 65_536)]
         for prefix in "", "s":
             client = agent.client()
-            self.assertEqual(client.call(prefix + "subscribe", *channels), [prefix + "subscribe", channels[0], 1])
-            self.assertEqual([client.read() for _ in channels[1:]][-1][2], len(channels))
+            self.check_replies(client, prefix + "subscribe", channels, range(1, len(channels) + 1))
             self.assertEqual(agent.call(prefix + "publish", channels[-1], "hello"), 1)
             self.assertEqual(client.read(), [prefix + "message", channels[-1], "hello"])
-            client.send(prefix + "unsubscribe", *channels)
-            self.assertEqual([client.read() for _ in channels][-1][2], 0)
+            self.check_replies(client, prefix + "unsubscribe", channels, range(len(channels))[::-1])
         self.assertRegex(agent.call("SUBSCRIBE", *numbered("user", 65_537)), "^-ERR TOOLARGE .* 65537 arguments")
         self.assertRegex(agent.call("MGET", *numbered("user", 5000)), "^-ERR TOOLARGE .* 4096 arguments")
 

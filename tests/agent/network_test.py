@@ -1,5 +1,4 @@
 """Slow links and slow name lookups."""
-import json
 import time
 
 from harness import AgentTest, numbered, repeated_if_late, wait_for
@@ -19,8 +18,7 @@ class Links(AgentTest):
         b = self.agent("b", "--advertise", f"127.0.0.1:{self.reserve_port()}", "--join", link.address)
 
         def has_ended():
-            delivered = json.loads(b.call("BRUIT", "STATUS", "JSON"))["delivered_total"]
-            return delivered == count or link.carried > 2 * count * size
+            return b.status()["delivered_total"] == count or link.carried > 2 * count * size
 
         while not has_ended():
             carried = link.carried

@@ -1,5 +1,4 @@
 """When an agent is ready, what it says until then, and what a rollout that waits for it keeps."""
-import json
 import socket
 import time
 
@@ -8,13 +7,9 @@ from host import Host
 from slow_link import SlowLink
 
 
-def status(agent):
-    return json.loads(agent.call("BRUIT", "STATUS", "JSON"))
-
-
 def when_ready(agent):
     """Returns the first status in which the agent is ready."""
-    return wait_for(lambda: (found := status(agent))["ready"] and found, f"agent {agent.name} to be ready")
+    return wait_for(lambda: (found := agent.status())["ready"] and found, f"agent {agent.name} to be ready")
 
 
 class Readiness(AgentTest):
@@ -73,7 +68,7 @@ class Readiness(AgentTest):
         a.wait_for_status(missing_members=1)
         a.stop()
         a.start()
-        self.assertIn("the keys of b", status(a).get("problem", ""))
+        self.assertIn("the keys of b", a.status().get("problem", ""))
         b.start()
         self.assertEqual(when_ready(a)["missing_members"], 0)
 
@@ -81,7 +76,7 @@ class Readiness(AgentTest):
         a = self.agent("a", "--join", f"127.0.0.1:{self.reserve_port()}", "--map-accept-incomplete")
         a.call("SET", "flag", "on")
         b = self.agent("b", "--join", a.listen)
-        wait_for(lambda: "the keys of a" in status(b).get("problem", ""), "the cause in the status")
+        wait_for(lambda: "the keys of a" in b.status().get("problem", ""), "the cause in the status")
         self.assertEqual(when_ready(b)["keys"], 1)
         wait_for(lambda: " info ready\n" in b.log.read_text())
 
@@ -100,14 +95,14 @@ class Readiness(AgentTest):
         def stays_ready():
             for _ in range(25):
                 time.sleep(0.2)
-                if not status(a)["ready"]:
+                if not a.status()["ready"]:
                     return False
             return True
 
         wait_for(stays_ready, "five idle seconds without isolation")  # A stall of either agent is an isolation.
         b.pause()
-        wait_for(lambda: "--max-isolation" in status(a).get("problem", ""), "the isolation")
-        self.assertFalse(status(a)["ready"])
+        wait_for(lambda: "--max-isolation" in a.status().get("problem", ""), "the isolation")
+        self.assertFalse(a.status()["ready"])
         wait_for(lambda: "warning No other member was heard" in a.log.read_text(), "the warning")
         b.resume()
         when_ready(a)

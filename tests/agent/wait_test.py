@@ -43,7 +43,7 @@ class Wait(AgentTest):
             self.assertRegex(client.call(*words), f"^-ERR .*{error}")
 
     def test_a_wait_without_end_holds_neither_its_connection_nor_the_agent(self):
-        a = self.agent()
+        a = self.agent("a", "--client-timeout", "1s")  # The requests of a client that has gone wait this long.
         gone, waiting = a.client(), a.client()
         for client in gone, waiting:
             client.send("WAIT", 1, 0)
