@@ -9,7 +9,6 @@ import os
 import random
 import shlex
 import shutil
-import signal
 import subprocess
 import sys
 import threading
@@ -17,7 +16,7 @@ import time
 import unittest
 from pathlib import Path
 
-from harness import AGENT, PATIENCE, AgentTest, recipe, wait_for
+from harness import AGENT, PATIENCE, AgentTest, recipe, repeated_if_late, wait_for
 
 try:
     import redis
@@ -216,6 +215,7 @@ class Bans(AgentTest):
         self.assert_denies("203.0.113.3/32")
 
     @unittest.skipUnless(FAIL2BAN, "fail2ban is missing; ./check --all unpacks it on Debian")
+    @repeated_if_late
     def test_a_ban_follows_an_increased_bantime_and_expires_without_its_host(self):
         server = Fail2ban(self, self.a, brief="bantime = 3",
                           ssh="bantime = 2\nbantime.increment = true\nbantime.multipliers = 1 1800")
@@ -226,8 +226,9 @@ class Bans(AgentTest):
         watcher = self.b.client()
         watcher.call("BRUIT", "WATCH", "ban:*/brief")
         self.assertEqual([watcher.read(), watcher.read()], [["reset"], ["synced"]])
-        server.client("set", "brief", "banip", "203.0.113.2")
-        self.assertEqual(watcher.read()[2], "203.0.113.2")
+        with self.within(3):  # A watch does not report a key that has expired already.
+            server.client("set", "brief", "banip", "203.0.113.2")
+            self.assertEqual(watcher.read()[2], "203.0.113.2")
         server.process.kill()
         self.a.stop()
         self.assertEqual(watcher.read()[0], "del")
@@ -330,12 +331,12 @@ class Others(AgentTest):
         self.assertTrue(synced.wait(PATIENCE))
         self.assertFalse(code["is_fresh"](cache, synced))
         wait_for(is_fresh_after_a_beat)
-        b.process.send_signal(signal.SIGSTOP)
+        b.pause()
         try:
             wait_for(lambda: not is_fresh_after_a_beat())
             self.assertTrue(synced.is_set())
         finally:
-            b.process.send_signal(signal.SIGCONT)
+            b.resume()
         wait_for(is_fresh_after_a_beat)
         stop.set()
         b.stop()
@@ -346,25 +347,33 @@ class Others(AgentTest):
         code, cache = {}, dict.fromkeys([b"before", b"during", b"untouched"], b"old")
         exec(recipe("agent/recipes.md", "announcements"), code)
         a, b = self.cluster("ab")
-        b.stop()  # The first announcement precedes its subscription too, and only a restart has a window.
-        b.start()
         writer = self.python_client(a)
 
         def listen(client):
             with contextlib.suppress(redis.ConnectionError):
                 code["listen"](client, cache)
 
-        for key, is_down in (b"before", False), (b"during", True):
-            code["write"](writer, key, "new")
-            if is_down:
-                b.start()
-                b.wait_for_status(ready=True)
+        @contextlib.contextmanager
+        def listening():
             listener = threading.Thread(target=listen, args=[self.python_client(b)], daemon=True)
             listener.start()
-            wait_for(lambda: key not in cache, "the announcement")
-            self.assertEqual(b.call("GET", key), "new")
+            wait_for(lambda: b.call("PUBSUB", "NUMSUB", "changed") == ["changed", 1], "the subscription")
+            yield
             b.stop()
             listener.join(PATIENCE)
+
+        def await_announcement(key):
+            wait_for(lambda: key not in cache, "the announcement")
+            self.assertEqual(b.call("GET", key), "new")
+
+        with listening():
+            code["write"](writer, b"before", "new")
+            await_announcement(b"before")
+        code["write"](writer, b"during", "new")
+        b.start()
+        wait_for(lambda: b.call("XLEN", "changed") == 2)  # Only a subscription that resumes can get the message now.
+        with listening():
+            await_announcement(b"during")
         self.assertEqual(list(cache), [b"untouched"])
 
     @unittest.skipUnless(redis, "redis-py is missing")
