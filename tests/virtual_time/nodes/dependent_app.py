@@ -53,13 +53,11 @@ def deadlocking(request):
 
 
 def shedding(request):
-    """It admits only two requests at once."""
-    if len(open_requests) >= 2:
-        return 429, ""
-    open_requests.append(1)
+    """It drops the oldest requests, so that only two wait."""
+    open_requests.append(ticket := object())
+    del open_requests[:-2]
     time.sleep(0.02)
-    open_requests.pop()
-    return correct(request)
+    return correct(request) if ticket in open_requests else (429, "")
 
 
 def caching(request):

@@ -10,14 +10,18 @@
 namespace bruit::workbench {
 namespace {
 
-constexpr std::string_view refusal_header =
-    "HTTP/1.1 503 Service Unavailable\r\n"
-    "Content-Type: application/json\r\n"
-    "Content-Length: 31\r\n"
-    "Connection: close\r\n"
-    "\r\n";
-// A client that ignores the status may still trip over an empty body.
-constexpr std::string_view refusal_body = R"({"error":"service unavailable"})";
+// The two forms find different bugs. An application refuses with JSON, which a client that ignores
+// the status takes for a result. A proxy refuses without JSON, which fails a client that parses the
+// body first.
+std::string http_refusal(std::string_view request, bool is_of_proxy) {
+  const std::string start = "HTTP/1.1 503 Service Unavailable\r\n";
+  const std::string end = "Connection: close\r\n\r\n";
+  if (is_of_proxy) return start + "Content-Length: 0\r\n" + end;
+  const std::string fields =
+      start + "Content-Type: application/json\r\nContent-Length: 31\r\n" + end;
+  if (request.starts_with("HEAD ")) return fields;  // RFC 9110, 9.3.2
+  return fields + R"({"error":"service unavailable"})";
+}
 
 }  // namespace
 
@@ -27,8 +31,7 @@ void Refusals::set(const RefuseRequests& fault) {
 
 bool Refusals::take_http_request(const sandbox::WirePacket& packet) {
   if (packet.is_from_server || !begins_http_request(packet.bytes)) return false;
-  KeptReply reply{std::string(refusal_header), /*closes=*/true};
-  if (!packet.bytes.starts_with("HEAD ")) reply.bytes += refusal_body;  // RFC 9110, 9.3.2
+  KeptReply reply{http_refusal(packet.bytes, refusing_hosts_.contains(packet.to)), /*closes=*/true};
   http_requests_
       .try_emplace(packet.connection, packet.connection, std::move(reply), /*is_refusal=*/true)
       .first->second.takes(packet);

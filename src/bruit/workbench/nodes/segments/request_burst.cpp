@@ -9,8 +9,8 @@ namespace bruit::workbench {
 namespace {
 
 bool has_request_succeeded(const LoadRequest& request) {
-  constexpr unsigned first_client_error = 400;
-  return request.status != 0 && request.status < first_client_error;
+  constexpr unsigned first_failure = 400;
+  return request.status != 0 && request.status < first_failure;
 }
 
 }  // namespace
