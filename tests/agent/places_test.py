@@ -131,6 +131,17 @@ class OrderlyRestart(PlacesTest):
             self.restart(self.a)
         self.assertEqual(self.visit(), ["unread"])
 
+    def test_a_connection_that_closes_during_the_stop_keeps_what_it_has_not_read(self) -> None:
+        client = self.subscriber(CHANNEL)
+        self.write("unread")
+        self.assertTrue(select.select([client.socket], [], [], PATIENCE)[0])
+        self.a.process.terminate()
+        wait_for(lambda: "stopping on SIGTERM" in self.a.log.read_text())
+        client.close()
+        self.assertEqual(self.a.process.wait(PATIENCE), 0)
+        self.a.start()
+        self.assertEqual(self.visit(), ["unread"])
+
     @repeated_if_late
     def test_a_client_that_keeps_reconnecting_leaves_one_place(self) -> None:
         with self.within(CLOSED_SECONDS):

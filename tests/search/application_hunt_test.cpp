@@ -215,7 +215,8 @@ TEST_F(ApplicationHunt, ABurstCountsOnlyIfItsCopiesPassInTurnAndShrinksToTheFewe
       return burst->action == Action::in_turn ? in_turn : "the pool is empty";
     });
   };
-  EXPECT_EQ(find_fault<StrikeSegment>(search_with("").find.value().test.scenario)->copies, 7);
+  const HuntCase shrunk = search_with("").find.value().test;
+  EXPECT_EQ(find_fault<StrikeSegment>(shrunk.scenario)->copies, 7);
   const HuntResult excused = search_with("too many orders");
   EXPECT_FALSE(excused.find);
   EXPECT_THAT(note_of(excused), HasSubstr("in turn"));
