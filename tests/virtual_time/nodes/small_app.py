@@ -5,12 +5,13 @@
     small_app.py ask HOST WORD... sends each word, and notes the replies for `audit`
     small_app.py list HOST        prints the words of a store
     small_app.py audit HOST       fails unless the notes agree with the service
+
+It imports nothing that is slow to start. That excludes the module socket, and the codec for host names.
 """
+import _socket
 import os
-import socket
 import sys
 import time
-from collections.abc import Callable
 
 OWN_FILE = os.environ["BRUIT_DIR"] + "/words"
 
@@ -29,26 +30,39 @@ def words() -> list[str]:
         return file.read().replace("\0", " ").split()
 
 
-def serve(answer: Callable[[str], str]) -> None:
-    server = socket.create_server(("", 7000))
+def serve(answer) -> None:
+    server = _socket.socket()
+    server.setsockopt(_socket.SOL_SOCKET, _socket.SO_REUSEADDR, 1)
+    server.bind(("", 7000))
+    server.listen()
     while True:
-        with server.accept()[0] as client:
-            client.settimeout(1)
-            try:
-                if request := client.recv(1000).decode().strip():
-                    print("got", request, flush=True)
-                    client.sendall(answer(request).encode() + b"\n")
-            except OSError as error:
-                print(error, flush=True)
+        client = _socket.socket(fileno=server._accept()[0])
+        client.settimeout(1)
+        try:
+            if request := client.recv(1000).decode().strip():
+                print("got", request, flush=True)
+                client.sendall(answer(request).encode() + b"\n")
+        except OSError as error:
+            print(error, flush=True)
+        client.close()
 
 
 def call(host: str, request: str, timeout: float = 2) -> str:
-    with socket.create_connection((host, 7000), timeout=timeout) as connection:
+    found = _socket.getaddrinfo(host.encode(), 7000, 0, _socket.SOCK_STREAM)
+    address = next(each[-1] for each in found if each[0] == _socket.AF_INET)
+    connection = _socket.socket()
+    connection.settimeout(timeout)
+    reply = b""
+    try:
+        connection.connect(address)
         connection.sendall(request.encode() + b"\n")
-        reply = connection.makefile().readline()
+        while not reply.endswith(b"\n") and (more := connection.recv(8192)):
+            reply += more
+    finally:
+        connection.close()
     if not reply:
         raise ConnectionError("no reply")
-    return reply.strip()
+    return reply.decode().strip()
 
 
 def next_id(is_counted: bool) -> str:
