@@ -45,6 +45,5 @@ def build_for_dotnet(tool: str, directory: Path) -> Path:
 def compile_program(tool: str, source: Path, directory: Path) -> Path:
     program = directory / source.name.replace(".", "-")
     flags = {".go": ["build"], ".rs": ["--edition", "2021", "-O"], ".cpp": ["-std=c++23", "-pthread"]}[source.suffix]
-    environment = {"GOCACHE": str(directory / "go-cache"), **os.environ, "CGO_ENABLED": "0"}
-    subprocess.run([tool, *flags, "-o", program, source], check=True, env=environment)
+    subprocess.run([tool, *flags, "-o", program, source], check=True, env={**os.environ, "CGO_ENABLED": "0"})
     return program
