@@ -130,6 +130,22 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: scripts/${{ matrix.script }}
 
+  exhaustive:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: >-
+        --cap-add SYS_ADMIN --cap-add SYS_PTRACE
+        --security-opt seccomp=unconfined --security-opt apparmor=unconfined
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - run: git config --global --add safe.directory "$PWD"
+      - run: ./check --exhaustive
+
   # Podman, Slurm and loop devices cannot run within the container of the job above.
   privileged:
     name: ${{ matrix.script }}

@@ -5,6 +5,7 @@ Usage: playground_test.py BRUIT FOLDER [unittest arguments]
 import functools
 import http.server
 import json
+import os
 import re
 import subprocess
 import sys
@@ -88,6 +89,16 @@ class PlaygroundTest(LivePageTests, unittest.TestCase):
         outside = self.js("performance.getEntriesByType('resource').map((one) => one.name).filter((name) => !name.startsWith(location.origin))")
         self.assertEqual(outside, [])
         self.assertLess(sum(file.stat().st_size for file in Path(FOLDER).rglob("*") if file.is_file()), 1_500_000)
+
+
+def load_tests(loader, tests, pattern):
+    """serve_test.py runs all cases of the live page, so a few of them suffice here."""
+    if "BRUIT_EXHAUSTIVE" in os.environ:
+        return tests
+    own = [name for name in vars(PlaygroundTest) if name.startswith("test_")]
+    shared = ["test_kills_and_heals_nodes_in_both_clusters", "test_goes_on_after_a_schedule_that_is_refused",
+              "test_draws_the_frontier_of_every_strategy"]
+    return unittest.TestSuite(map(PlaygroundTest, own + shared))
 
 
 if __name__ == "__main__":

@@ -113,7 +113,7 @@ class ServeTest(LivePageTests, unittest.TestCase):
         scene = {"nodes": 5, "rate": 20, "seconds": 6, "flush_ms": 100}
         self.start("#" + urllib.parse.urlencode(scene))
         generator, verdicts = random.Random(1), set()
-        for _ in range(50):
+        for _ in range(50 if "BRUIT_EXHAUSTIVE" in os.environ else 10):
             faults = random_faults(generator, scene["nodes"], scene["seconds"])
             for strategies in ("flood", "reliable-flood"), ("tree", "batched-tree"), ("flood", "rounds"):
                 address = urllib.parse.urlencode({**scene, "left": strategies[0], "right": strategies[1],

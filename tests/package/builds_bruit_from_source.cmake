@@ -1,4 +1,4 @@
-# Builds bruit as a part of another project, with FetchContent.
+# Configures bruit as a part of another project, with FetchContent. Only ./check --exhaustive also builds it.
 cmake_minimum_required(VERSION 4.4)
 include("${CMAKE_CURRENT_LIST_DIR}/outside_project.cmake")
 
@@ -20,10 +20,14 @@ set(disabled Boost fmt ZLIB SQLite3 OpenSSL CLI11 Threads)
 list(TRANSFORM disabled REPLACE "(.+)" "-DCMAKE_DISABLE_FIND_PACKAGE_\\1=ON")
 run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${SOURCE}/tests/package/fetched_core" -B "${WORK}/fetched_core"
     ${origin} "-DCMAKE_CXX_COMPILER=${CXX}" ${disabled})
-run("${CMAKE_COMMAND}" --build "${WORK}/fetched_core")
-run("${WORK}/fetched_core/core-alone")
+if(DEFINED ENV{BRUIT_EXHAUSTIVE})
+  run("${CMAKE_COMMAND}" --build "${WORK}/fetched_core")
+  run("${WORK}/fetched_core/core-alone")
+endif()
 
 # With Boost, the same project also gets bruit::maelstrom from the sources. The core is not compiled again.
 run("${CMAKE_COMMAND}" "-UCMAKE_DISABLE_FIND_PACKAGE_*" -DWITH_NODE=ON "${WORK}/fetched_core")
-run("${CMAKE_COMMAND}" --build "${WORK}/fetched_core" --target echo)
-check_echo("${WORK}/fetched_core/echo")
+if(DEFINED ENV{BRUIT_EXHAUSTIVE})
+  run("${CMAKE_COMMAND}" --build "${WORK}/fetched_core" --target echo)
+  check_echo("${WORK}/fetched_core/echo")
+endif()

@@ -12,6 +12,8 @@ from pathlib import Path
 SOURCE = Path(__file__).resolve().parents[2]
 ESLINT = "build/lint/eslint"
 EXEMPT = "tests/browser/report_test.py"  # Has flake8 findings.
+# Each run of clang-tidy in a new project precompiles the common headers.
+exhaustive = unittest.skipUnless("BRUIT_EXHAUSTIVE" in os.environ, "./check --exhaustive runs it")
 
 CMAKE_LISTS = """cmake_minimum_required(VERSION 4.4)
 project(planted CXX)
@@ -84,12 +86,14 @@ class LintTest(unittest.TestCase):
         self.assertRegex(output, r"tools/undefined.js\n.*no-undef")
         self.assertRegex(output, r"tools/node-script.js\n.*no-unused-vars")
 
+    @exhaustive
     def test_a_clean_tree_passes_until_a_header_changes(self):
         self.assertIn("the tests ran", self.run_script(".ci/run", status=0))
         self.write({"src/clean.h": CLEAN["src/clean.h"] + BRANCH_CLONE.format("added")})
         os.utime(self.root / "src/clean.h", (0, 0))  # as a package manager or an archive leaves it
         self.assertRegex(self.run_script(".ci/run", status=1), r"src/clean.h:\d+.*bugprone-branch-clone")
 
+    @exhaustive
     def test_private_names_may_repeat_across_sources(self):
         text = "namespace {{\nint helper() {{ return 1; }}\n}}  // namespace\nint {}() {{ return helper(); }}\n"
         self.write({"src/a.cpp": text.format("a"), "src/b.cpp": text.format("b")})

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from application_case import DATE, SMALL, ApplicationCase
 from application_test import assertion
-from harness import BRUIT, NODES
+from harness import BRUIT, IS_EXHAUSTIVE, NODES
 
 SHOP = NODES.parents[2] / "examples/applications/shop"
 
@@ -81,8 +81,9 @@ class Kinds(ApplicationCase):
         hunt = self.hunt("--kinds", "clock-step", status=1)
         self.assertRegex(hunt.results["why"], r"(?s)the clock of ids jumped back.*do not ascend")
         self.assertEqual(hunt.results["faults"], 1)
-        self.write({"ids": f"{SMALL} ids counted"}, **steps)
-        self.bruit("replay", hunt.results["finding"], "--tests", 8)
+        if IS_EXHAUSTIVE:
+            self.write({"ids": f"{SMALL} ids counted"}, **steps)
+            self.bruit("replay", hunt.results["finding"], "--tests", 8)
 
     def test_every_kind_strikes_and_none_accuses_a_correct_store(self):
         self.write_store("synced")

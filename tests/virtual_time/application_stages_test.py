@@ -3,7 +3,7 @@ import shlex
 from pathlib import Path
 
 from application_case import PYTHON, SMALL, ApplicationCase
-from harness import NODES
+from harness import IS_EXHAUSTIVE, NODES
 
 FRAGILE = f"{PYTHON} {shlex.quote(str(NODES / 'fragile_stores.py'))}"
 
@@ -44,8 +44,9 @@ class Opening(StageCase):
         self.assertIn("store was stopped with SIGTERM", results["why"])
         self.assertIn("\nscenario 10\n", Path(results["finding"]).read_text())
         self.bruit("replay", results["finding"], status=1)
-        self.write({"store": f"{SMALL} store synced"}, **steps)
-        self.bruit("replay", results["finding"], "--tests", 6)
+        if IS_EXHAUSTIVE:
+            self.write({"store": f"{SMALL} store synced"}, **steps)
+            self.bruit("replay", results["finding"], "--tests", 6)
 
 
 class Setup(StageCase):
@@ -57,8 +58,9 @@ class Setup(StageCase):
         self.assertRegex(results["why"], r"(?s)store was killed during `setup`.*does not start.*setup-faults = false")
         self.assertIn("during `setup`", self.explain(results["run"]))
         self.bruit("replay", results["finding"], status=1)
-        self.write({"store": f"{migrate.replace('mkdir', 'mkdir -p')}; {SMALL} store"}, **steps)
-        self.bruit("replay", results["finding"], "--tests", 6)
+        if IS_EXHAUSTIVE:
+            self.write({"store": f"{migrate.replace('mkdir', 'mkdir -p')}; {SMALL} store"}, **steps)
+            self.bruit("replay", results["finding"], "--tests", 6)
         self.write({"store": f"{migrate}; {SMALL} store"}, setup_faults=False, **steps)
         self.assertIn("No test was planned for the faults during setup", self.hunt("--kinds", "kill").said)
 

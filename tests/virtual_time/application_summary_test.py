@@ -12,7 +12,7 @@ from pathlib import Path
 
 from application_case import PYTHON, RETRYING, SMALL, ApplicationCase
 from application_test import assertion
-from harness import BRUIT, NODES, Run
+from harness import BRUIT, NODES, Run, exhaustive
 
 SHORT = ["--kinds", "kill", "--tests", 5]
 
@@ -156,6 +156,7 @@ class Checks(SummaryCase):
         self.assertNotIn("tests_needed", replay.results["findings"][0])
 
     @unittest.skipUnless(shutil.which("go"), "Go is not installed")
+    @exhaustive
     def test_a_result_that_go_has_cached(self):
         (self.directory / "go.mod").write_text("module example\n")
         (self.directory / "store_test.go").write_text(

@@ -3,7 +3,7 @@ import os
 import re
 from pathlib import Path
 
-from harness import Case, printed_command
+from harness import IS_EXHAUSTIVE, Case, printed_command
 
 NODE = os.environ["DURABLE_SET"]
 
@@ -23,6 +23,8 @@ class DiskSearch(Case):
         command = printed_command(run)
         run.schedule = Path(command[command.index("--schedule") + 1]).read_text()
         self.assertGreaterEqual(tests, run.results["found_after"], "the correct variants must meet the same test")
+        if not IS_EXHAUSTIVE:
+            tests = max(run.results["found_after"], 16)
         for variant in correct:
             self.hunt(design, variant, kinds, *flags, tests=tests)
         return run

@@ -11,7 +11,7 @@ import time
 from pathlib import Path
 
 from application_case import DATE, PYTHON
-from harness import NODES
+from harness import IS_EXHAUSTIVE, NODES, exhaustive
 from image_case import STAY, TOOLS, ImageCase, layer_of_programs, members_of, tools
 from project_case import NOBODY
 from terminal_session import TerminalSession, wait_until
@@ -340,7 +340,7 @@ class OrdinaryDebugger(Debugger):
 
 class Findings(InspectCase):
     """The files of a stopped run are compared with those that the search has kept."""
-    MOMENTS = int(os.environ.get("MOMENTS", 7))  # of each finding
+    MOMENTS = int(os.environ.get("MOMENTS", 7 if IS_EXHAUSTIVE else 4))  # of each finding
 
     def find(self, *flags):
         hunt = self.hunt("--shrink-tests", 0, *flags, status=1)
@@ -384,6 +384,7 @@ class Findings(InspectCase):
                 self.assertGreater(float(packets[count].split()[0]) if packets[count:] else end, end - 1e-6)
         self.assertEqual(len(list(self.directory.glob("store/hunt/*"))), 1)
 
+    @exhaustive
     def test_a_kill(self):
         self.copy_example("shop")
         self.find("--kinds", "kill")

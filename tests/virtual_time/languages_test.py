@@ -3,7 +3,7 @@ import shutil
 import subprocess
 
 import languages
-from harness import Case, NODES, python
+from harness import NODES, Case, exhaustive, python
 
 
 class Languages(Case):
@@ -34,6 +34,7 @@ class Languages(Case):
     def test_perl(self):
         self.check_language("Perl")
 
+    @exhaustive
     def test_elixir(self):
         self.check_language("Elixir")
         self.assertNotIn("erl_child_setup", (self.directory / "store/latest/results.edn").read_text())

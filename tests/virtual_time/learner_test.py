@@ -4,7 +4,7 @@ import shlex
 import subprocess
 from pathlib import Path
 
-from harness import BRUIT, Case, python
+from harness import BRUIT, IS_EXHAUSTIVE, Case, exhaustive, python
 from languages import NODES
 
 BIN = Path(BRUIT).parent
@@ -229,7 +229,7 @@ class Searches(LearnerCase):
                           *node, **options)
 
     def assert_found(self, challenge, bug, seeds=(1, 2, 3)):
-        for seed in seeds:
+        for seed in seeds if IS_EXHAUSTIVE else seeds[:1]:
             with self.subTest(challenge=challenge, seed=seed):
                 said = self.hunt(challenge, *learner(bug), seed=seed, status=1).said
                 self.assertIn("lost-value", said)
@@ -262,9 +262,11 @@ class Searches(LearnerCase):
         self.assertIn("Only 2 tests had a verdict", said)
 
     def test_nothing_is_found_in_a_correct_node(self):
-        for node in learner(), ["--bin", BIN / "classic-broadcast", "--", 200], ["--bin", BIN / "broadcast-3c"]:
+        nodes = ["--bin", BIN / "broadcast-3c"], ["--bin", BIN / "classic-broadcast", "--", 200], learner()
+        for node in nodes if IS_EXHAUSTIVE else nodes[:1]:
             self.hunt("3c", *node, tests=60)
 
+    @exhaustive
     def test_the_flag_of_virtual_time_allows_no_test_in_real_time(self):
         # Only a search that is bounded by time has such tests, and the first is its 25th. It counts once it has ended.
         for seconds in 25, 120:
@@ -281,5 +283,7 @@ class Table(LearnerCase):
         commands = re.findall(r"`\./bruit challenge ([^`]+)`", (CHALLENGES / "README.md").read_text())
         self.assertGreater(len(commands), 12)
         for command in commands:
+            if command.startswith(("3d", "3e")) and not IS_EXHAUSTIVE:
+                continue  # examples.both_solutions_pass_the_challenges runs these.
             with self.subTest(command):
                 self.challenge(*(word.replace("./", f"{BIN}/") for word in shlex.split(command)))

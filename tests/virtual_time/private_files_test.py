@@ -10,6 +10,7 @@ from contextlib import closing
 from pathlib import Path
 
 from application_case import DATE, PYTHON, findings_of
+from harness import exhaustive
 from nodes.random_changes import OLD_FILES
 from project_case import NOBODY, ProjectCase, notes_of
 
@@ -306,6 +307,10 @@ class OrdinaryIsolation(Isolation):
 
 class OrdinaryDisks(Disks):
     user = NOBODY
+
+    @exhaustive
+    def test_all_disk_faults_find_nothing_in_a_safe_database_and_change_nothing_real(self):
+        super().test_all_disk_faults_find_nothing_in_a_safe_database_and_change_nothing_real()
 
     def test_what_an_overlay_refuses_to_an_ordinary_user_is_named(self):
         self.put("old/file")

@@ -4,7 +4,7 @@ import os
 import shlex
 
 from application_case import PYTHON, ApplicationCase, findings_of
-from harness import NODES
+from harness import IS_EXHAUSTIVE, NODES
 
 RACY = f"{PYTHON} {shlex.quote(str(NODES / 'racy_app.py'))}"
 CALL = f"{RACY} call"
@@ -19,18 +19,23 @@ class RaceCase(ApplicationCase):
 
 
 class Findings(RaceCase):
-    def find(self, *flags):
-        """Returns why the test fails. The finding must replay, and the correction must pass."""
+    def assert_correction_passes(self, finding):
+        self.bruit("replay", finding, "--tests", 5, env={**os.environ, "BUG": "none"})
+
+    def find(self, *flags, tries_correction=IS_EXHAUSTIVE):
+        """Returns why the test fails. The finding must replay."""
         results = self.hunt("--tests", 20, *flags, status=1).results
         self.assertEqual(results["faults"], 1)
         self.assertIn("Still fails", self.bruit("replay", results["finding"], status=1).said)
-        self.bruit("replay", results["finding"], "--tests", 5, env={**os.environ, "BUG": "none"})
+        if tries_correction:
+            self.assert_correction_passes(results["finding"])
         return results["why"]
 
     def test_a_read_overtakes_a_late_write(self):
         self.write_racy(f"[ $({CALL} POST /note GET /notes | tail -n 1) != 0 ]")
-        self.assertRegex(self.find(), r'^The load failed when "POST /notes" from api to store arrived \dms late, so '
-                                      r'that "GET /notes" on another connection (overtook|caught up with) it\.')
+        self.assertRegex(self.find(tries_correction=True),
+                         r'^The load failed when "POST /notes" from api to store arrived \dms late, so '
+                         r'that "GET /notes" on another connection (overtook|caught up with) it\.')
 
     def test_two_requests_at_once_create_two_users(self):
         self.write_racy(f"{CALL} POST /signup", check=AT_MOST_ONE_USER)
@@ -70,7 +75,8 @@ class Findings(RaceCase):
         results = self.hunt("--kinds", "kill", status=1).results
         self.assertRegex(results["why"], "^The check failed after store was killed 5 times, and the load ran during")
         self.bruit("replay", results["finding"], status=1)
-        self.bruit("replay", results["finding"], "--tests", 5, env={**os.environ, "BUG": "none"})
+        if IS_EXHAUSTIVE:
+            self.assert_correction_passes(results["finding"])
 
     def test_a_pool_outlasts_the_patience_of_its_server(self):
         self.write_racy(f"{CALL} GET /pooled")

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from application_case import findings_of, toml
 from file_calls import ADMINISTRATIVE, CHANGES, FAILING, PRELUDE, WITHOUT_EFFECT_ON_FILES
-from harness import NODES, python
+from harness import IS_EXHAUSTIVE, NODES, python
 from project_case import NOBODY, ProjectCase, notes_of
 
 GET_FLAGS = 0x80086601
@@ -90,6 +90,8 @@ class Table(unittest.TestCase):
 
 
 class Calls(RealCase):
+    subjects = tuple(SUBJECTS)
+
     def setUp(self):
         super().setUp()
         self.rows = [row for row in ROWS if row.split()[0] in allowed_calls()]
@@ -140,7 +142,7 @@ class Calls(RealCase):
     def test_each_call_of_each_command_changes_only_a_copy(self):
         attempts = {(row, route): self.attempt(row, route) for row in self.rows for route in ROUTES}
         self.put("all.sh", "\n".join([*(command for command, _ in attempts.values()), "echo all >> $BRUIT_DIR/tried"]))
-        for subject in SUBJECTS:
+        for subject in self.subjects:
             with self.subTest(subject):
                 self.run_test(*self.flags_for(subject, "sh all.sh"))
                 self.assertTrue(list(self.directory.glob("store/latest/node-folders/*/tried")))
@@ -149,6 +151,7 @@ class Calls(RealCase):
 
 class OrdinaryCalls(Calls):
     user = NOBODY
+    subjects = Calls.subjects if IS_EXHAUSTIVE else ("service", "prepare", "command")
 
 
 class Refusal(RealCase):

@@ -1,7 +1,7 @@
 """How `bruit hunt` checks that a cluster serves again after its faults, and that its data can be read."""
 from pathlib import Path
 
-from harness import WRONG_NODES, printed_command, python
+from harness import WRONG_NODES, exhaustive, printed_command, python
 from search_test import RAFT, Search, node
 
 
@@ -29,6 +29,7 @@ class Recovery(Search):
         self.assertFalse(run.results["found"])
         self.assertGreater(run.results["checked_recovery"], 0)
 
+    @exhaustive
     def test_a_store_with_shards_recovers(self):
         for workload, shift in ("lin-kv", 0), ("lin-kv", 1), ("txn-list-append", 2):
             with self.subTest(workload, shift=shift):

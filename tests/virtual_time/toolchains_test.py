@@ -4,6 +4,7 @@ import shutil
 import subprocess
 import unittest
 
+from harness import exhaustive
 from project_case import ProjectCase, notes_of
 
 
@@ -44,6 +45,7 @@ class Toolchains(ProjectCase):
         main.write_text('fn main() { println!("after") }\n')
         self.assertEqual(self.natively("cargo run --offline -q"), "after\n")
 
+    @exhaustive
     def test_go(self):
         self.use("go")
         self.put("go.mod", "module shop\n\ngo 1.19\n")
