@@ -149,7 +149,9 @@ TEST_F(ApplicationHunt, EachServiceHasAnOutageFirstAndThenTheStagesTakeTurns) {
   EXPECT_EQ(all.front(), "kill middle db");
   EXPECT_THAT(std::vector(all.begin(), all.begin() + 4), Contains("kill middle api"));
   std::set<SearchStage> early;
-  for (std::size_t i = 0; i < 18; ++i) early.insert(tests.at(i).stage);
+  constexpr std::size_t first_pass = 12;
+  constexpr std::size_t one_turn = 10;
+  for (std::size_t i = 0; i < first_pass + one_turn; ++i) early.insert(tests.at(i).stage);
   EXPECT_THAT(early, ElementsAre(SearchStage::pilot, SearchStage::opening, SearchStage::races,
                                  SearchStage::aimed, SearchStage::setup));
 }
