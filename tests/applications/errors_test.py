@@ -36,4 +36,4 @@ class Errors(CorpusCase, unittest.TestCase):
     def test_a_leak_of_the_pool_is_found(self):
         results = self.bruit("hunt", "pool-leak", "--seed", 1, "--tests", 30, status=1)
         self.assertIn("db answered each request with an error during 10 loads", results["why"])
-        self.bruit("replay", "pool-leak", results["finding"], "--tests", 3, status=0, release="fixed")
+        self.bruit("replay", "pool-leak", results["finding"], "--tests", 10, status=0, release="fixed")

@@ -89,7 +89,7 @@ class Kinds(ApplicationCase):
         self.write_store("synced")
         results = self.hunt("--kinds", "all,disk").results
         counts = results["with_fault"]
-        self.assertEqual(results["untried"], ["race", "refuse"])  # The load has no HTTP.
+        self.assertEqual(results["untried"], ["race", "refuse", "burst", "move"])  # No HTTP, and no dependency
         counts["loss"] += results["with_idle_fault"]["loss"]  # Chance decides whether it meets one of so few packets.
         self.assertLessEqual({kind for kind, count in counts.items() if count < 3},
                              {"fragment", "race", "idle", "refuse", "quiet-power-cut", "between"})
@@ -126,8 +126,8 @@ class Results(ApplicationCase):
     def test_a_search_lists_what_held_in_no_test(self):
         lines = [assertion("sometimes", message, False) for message in ("never", "failed")]
         report = "echo '{}' > $ANTITHESIS_SDK_LOCAL_OUTPUT".format
-        self.write_store(load=f"{report(lines[0])}; {report(lines[1])}; "
-                              f"{SMALL} ask store ant || {report(assertion('sometimes', 'failed', True))}")
+        self.write_store("synced", load=f"{report(lines[0])}; {report(lines[1])}; "
+                                        f"{SMALL} ask store ant || {report(assertion('sometimes', 'failed', True))}")
         hunt = self.hunt("--tests", 12)
         self.assertIn('\nNever held: sometimes "never"\n', hunt.said)
         self.assertEqual(hunt.results["application"]["never_held"], ['sometimes "never"'])

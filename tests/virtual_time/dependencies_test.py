@@ -76,8 +76,16 @@ class Searches(DependencyCase):
     def test_an_address_that_is_kept(self):
         self.assert_finds("caching", "move", "store got another address", "--fail-on", "stale-address")
 
+    def test_the_summary_does_not_say_that_the_check_of_a_stale_address_has_passed(self):
+        self.use("caching")
+        said = self.hunt("--kinds", "move").said
+        self.assertIn("The check failed after store got another address", said)
+        self.assertNotIn("The check passed", said)
+
     def test_a_service_can_be_spared(self):
         self.use("linked", store={"command": f"{APP} store", "faults": ["pause"]}, setup_faults=False)
-        self.hunt("--kinds", "kill,move", "--tests", 6, status=(0, 2))
+        said = self.hunt("--kinds", "kill,move", status=2).said
+        self.assertIn("The key `faults` has limited what strikes store.", said)
+        self.assertIn("had the fault move. The key `faults` of a service excludes it.", said)
         self.use("linked", store={"command": f"{APP} store", "faults": ["sleep"]})
         self.assertIn('has "sleep", which is not a kind of fault', self.hunt(status=254).said)

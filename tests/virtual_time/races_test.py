@@ -59,7 +59,9 @@ class Findings(RaceCase):
 
     def test_a_caller_ignores_a_refusal(self):
         self.write_racy(f"{CALL} POST /careless", check=f"[ $BRUIT_LOAD = failed -o $({CALL} GET /users) = 1 ]")
-        self.assertRegex(self.find("--kinds", "refuse"), '^The check failed after store refused the request "POST')
+        self.assertRegex(self.find("--kinds", "refuse"), "^The check failed after store answered each request with an")
+        run = self.run_application(*self.faults("0s refuse api -> store segment 1"), status=1)
+        self.assertIn('The check failed after store refused the request "POST', run.said)
 
     def test_a_load_passes_over_a_server_error(self):
         self.write_racy(f"{CALL} POST /checked || true")

@@ -89,6 +89,7 @@ std::string roff_keys_of_service() {
        {"replicas", "The number of its hosts"},
        {"restart", "With true it is meant to exit, and with false any exit is a failure"},
        {"volatile", "With true it may forget what it has acknowledged when it crashes"},
+       {"faults", "The only kinds of fault that a search aims at it. With [] it gets none"},
        {"ports", "Ports on the localhost of the other hosts that are forwarded to it"},
        {"aliases", "Further names of its hosts"},
        {"environment", "Variables for this service"},

@@ -50,6 +50,11 @@ bool has_left_out_moments(const RoundProgress& rounds) {
   return std::ranges::any_of(rounds.reach, [](const auto& each) { return each.struck < each.all; });
 }
 
+// The size of a round is an upper bound until all its tests are planned.
+bool is_in_first_round(const HuntProgress& progress) {
+  return progress.rounds.finished == 0 && progress.runs < progress.rounds.size;
+}
+
 // One line.
 std::string describe_course(const HuntProgress& progress, const workbench::HuntPlan& plan) {
   const RoundProgress& rounds = progress.rounds;
@@ -59,7 +64,7 @@ std::string describe_course(const HuntProgress& progress, const workbench::HuntP
                                count_of(rounds.disk_calls, "call that changes or syncs",
                                         "calls that change or sync"))
                  : "";
-  if (progress.runs < rounds.size) {
+  if (is_in_first_round(progress)) {
     return fmt::format("{}The search ended within its first round, which has up to {}{}.\n", load,
                        count_of(rounds.size, "test"),
                        plan.divides_rounds() ? " in this shard" : "");
@@ -76,12 +81,13 @@ std::string describe_course(const HuntProgress& progress, const workbench::HuntP
 std::string describe_next_step(const HuntProgress& progress, const workbench::HuntPlan& plan) {
   using workbench::FaultKind;
   const RoundProgress& rounds = progress.rounds;
-  if (progress.runs < rounds.size) return "To finish the round, omit --tests and --for.\n";
+  if (is_in_first_round(progress)) return "To finish the round, omit --tests and --for.\n";
   std::vector<std::string> steps;
   if (has_left_out_moments(rounds) || (plan.allows(FaultKind::late) && rounds.has_rival_segments)) {
     steps.push_back(fmt::format("--tests {} for other moments and orders", 2 * progress.runs));
   }
-  if (rounds.disk_calls > 0 && !plan.allows(FaultKind::power_cut) &&
+  // Another line of the summary has the advice for a program that syncs.
+  if (rounds.disk_calls > 0 && !progress.has_synced && !plan.allows(FaultKind::power_cut) &&
       std::ranges::none_of(plan.faults, workbench::is_disk_kind)) {
     steps.emplace_back("--kinds power-cut,disk for failing disks");
   } else if (!unselected_kinds(plan).empty()) {
@@ -110,11 +116,22 @@ std::string describe_unraced(const RoundProgress& rounds) {
          "HTTP/1. bruit cannot copy a request under TLS or HTTP/2.\n";
 }
 
+std::string describe_spared_services(const workbench::Application& application) {
+  std::set<std::string> services;
+  for (const workbench::ServiceHost& host : application.hosts) {
+    if (host.faults) services.insert(host.service);
+  }
+  if (services.empty()) return {};
+  return fmt::format("The key `faults` has limited what strikes {}.\n",
+                     workbench::enumerate(std::vector(std::from_range, services)));
+}
+
 // What the selected kinds could not try.
 std::string describe_limits(const RoundProgress& rounds, const workbench::HuntPlan& plan) {
   using workbench::FaultKind;
   const bool copies_requests = plan.allows(FaultKind::race) || plan.allows(FaultKind::burst);
-  std::string text = copies_requests ? describe_unraced(rounds) : "";
+  std::string text = describe_spared_services(*plan.application);
+  if (copies_requests) text += describe_unraced(rounds);
   if (plan.allows(FaultKind::refuse) && plan.are_faults_requested && rounds.call_groups == 0) {
     text +=
         "No request was refused, because no service calls another in plain HTTP/1, or in the "

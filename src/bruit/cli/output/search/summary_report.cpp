@@ -64,14 +64,21 @@ std::string describe_remark_kinds(std::string_view heading, const RemarkKinds& k
   return text;
 }
 
-std::string describe_failed_loads(const Remarks::Kind& loads, bool had_repeated_checks) {
+std::string_view describe_checks_after_failed_loads(const Remarks& remarks) {
+  namespace kinds = workbench::finding_kinds;
+  // That warning may stand for a failed check.
+  if (has_kind(remarks.warnings, kinds::stale_address)) return "";
+  return has_kind(remarks.notes, kinds::check_repeated)
+             ? " The check passed after each, though not always at its first attempt."
+             : " The check passed after each.";
+}
+
+std::string describe_failed_loads(const Remarks::Kind& loads, std::string_view checks) {
   constexpr std::size_t shown_max = 5;
   const bool has_assertion = std::ranges::any_of(
       loads.examples, [](const auto& entry) { return tells_of_assertion(entry.second); });
-  return fmt::format(
-             "The load failed in {}, as it may under faults. The check passed after each{}.\n",
-             count_of(loads.runs, "test"),
-             had_repeated_checks ? ", though not always at its first attempt" : "") +
+  return fmt::format("The load failed in {}, as it may under faults.{}\n",
+                     count_of(loads.runs, "test"), checks) +
          describe_examples(loads, shown_max,
                            [](std::uint64_t runs) { return count_of(runs, "time"); }) +
          (has_assertion
@@ -155,10 +162,9 @@ std::string describe_remarks(const Remarks& remarks, bool is_strict) {
   namespace kinds = workbench::finding_kinds;
   constexpr std::size_t never_held_max = 20;
   RemarkKinds notes = remarks.notes;
-  const bool had_repeated_checks = has_kind(notes, kinds::check_repeated);
   std::string text;
   if (const auto loads = notes.extract(std::string(kinds::load_failed))) {
-    text = describe_failed_loads(loads.mapped(), had_repeated_checks);
+    text = describe_failed_loads(loads.mapped(), describe_checks_after_failed_loads(remarks));
   }
   if (const std::vector<std::string> never = never_held_in(remarks); !never.empty()) {
     text += "Never held: " + workbench::enumerate(never, never_held_max) + "\n";
