@@ -89,4 +89,5 @@ class NoFalseAlarm(RoundCase, unittest.TestCase):
             with self.subTest(name):
                 warnings = self.clean_round(name)["warnings"]
                 # nginx resolves the name of its upstream only at its start.
-                self.assertEqual(set(warnings) - {"idle-connection"}, {"stale-address"} if name == "shedding" else set())
+                expected = {"stale-address"} if name == "shedding" else set()
+                self.assertEqual(set(warnings) - {"idle-connection"}, expected)

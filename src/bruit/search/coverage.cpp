@@ -112,11 +112,13 @@ bool has_finished_round(const HuntPlan& plan, const HuntProgress& progress) {
          progress.rounds.finished > 0;
 }
 
-bool spares_a_service(const HuntPlan& plan, FaultKind kind) {
-  return plan.application &&
-         std::ranges::any_of(plan.application->hosts, [&](const ServiceHost& host) {
-           return host.faults && !std::ranges::contains(*host.faults, kind);
-         });
+std::string_view why_not_planned(const HuntPlan& plan, FaultKind kind) {
+  const auto is_spared = [&](const ServiceHost& host) {
+    return host.faults && !std::ranges::contains(*host.faults, kind);
+  };
+  return plan.application && std::ranges::any_of(plan.application->hosts, is_spared)
+             ? "The key `faults` of a service excludes it"
+             : "The load has no moment for it";
 }
 
 // The summary says that the load has no request to copy or to refuse, or no service to move.
@@ -276,10 +278,7 @@ std::string SearchCoverage::describe_gap(FaultKind kind, const HuntPlan& plan,
                        count == 0 ? "no test" : "only " + count_of(count, "test"), remedy);
   }
   if (progress.with_idle_fault[index] == 0 || !acts_on_messages(kind)) {
-    if (count == 0 && has_finished_round(plan, progress)) {
-      remedy = spares_a_service(plan, kind) ? "The key `faults` of a service excludes it"
-                                            : "The load has no moment for it";
-    }
+    if (count == 0 && has_finished_round(plan, progress)) remedy = why_not_planned(plan, kind);
     if (plan.needs_peers(kind) && !had_links_) remedy = "It needs at least two nodes";
     return fmt::format("{} with a verdict had the fault {}. {}.",
                        count == 0 ? "No test" : "Only " + count_of(count, "test"),

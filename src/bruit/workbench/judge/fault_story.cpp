@@ -119,6 +119,13 @@ std::string_view describe_silence(const Fault& fault, const Application& applica
   return is_silent ? " Its connections ended without a FIN or a reset." : "";
 }
 
+std::string_view describe_proxy(const Fault& fault) {
+  const auto* const kill = std::get_if<Kill>(&fault);
+  if (kill == nullptr || !kill->is_behind_proxy) return "";
+  return " Until it listened again, its ports accepted each connection and closed it at once, as a "
+         "proxy without a backend does.";
+}
+
 }  // namespace
 
 FaultStory::FaultStory(const TestOptions& options)
@@ -315,12 +322,7 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
               .at = at,
               .host = node_of(fault),
               .service = service_struck_by(fault)};
-  if (const auto* const kill = std::get_if<Kill>(&fault);
-      kill != nullptr && kill->is_behind_proxy) {
-    entry.detail +=
-        " Until it listened again, its ports accepted each connection and closed it at "
-        "once, as a proxy without a backend does.";
-  }
+  entry.detail += describe_proxy(fault);
   const auto add_packet = [&](std::string_view when, const PacketRecord& packet) {
     entry.moment += fmt::format(" {} {}", when, name(packet));
     entry.detail += describe_words_of(packet, seen);

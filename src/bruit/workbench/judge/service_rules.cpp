@@ -139,12 +139,12 @@ void judge_move(ApplicationFindings& verdict) {
   const std::optional<std::uint32_t> client = verdict.record.stale_client;
   const std::string remedy =
       client ? fmt::format(
-                   "That does not happen if the address stays, and {0} still tried the old "
-                   "one. Unless your addresses never change, let {0} resolve the name for "
+                   "The test does not fail in this way if the address stays, and {0} still tried "
+                   "the old one. Unless your addresses never change, let {0} resolve the name for "
                    "each new connection.",
                    verdict.hosts[*client])
-             : "That does not happen if the address stays. Unless your addresses never change, let "
-               "the services use names, and store no address.";
+             : "The test does not fail in this way if the address stays. Unless your addresses "
+               "never change, let the services use names, and store no address.";
   if (finding.severity == Severity::warning) {
     finding.text = {fmt::format("{} {}", finding.text.front(), remedy)};
   } else {

@@ -17,8 +17,7 @@ std::string http_refusal(std::string_view request, bool is_of_proxy) {
   const std::string start = "HTTP/1.1 503 Service Unavailable\r\n";
   const std::string end = "Connection: close\r\n\r\n";
   if (is_of_proxy) return start + "Content-Length: 0\r\n" + end;
-  const std::string fields =
-      start + "Content-Type: application/json\r\nContent-Length: 31\r\n" + end;
+  std::string fields = start + "Content-Type: application/json\r\nContent-Length: 31\r\n" + end;
   if (request.starts_with("HEAD ")) return fields;  // RFC 9110, 9.3.2
   return fields + R"({"error":"service unavailable"})";
 }
