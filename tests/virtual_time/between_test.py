@@ -78,6 +78,12 @@ class Findings(BetweenCase):
         self.write_design("unsynced", hosts=())
         self.assertIn("written, but not synced", self.violation("between power-cut api at reply 1 after 5s"))
 
+    def test_a_dead_connection_is_not_blamed_on_a_file_that_the_load_does_not_need(self):
+        store = f"while sleep 1; do echo >> $BRUIT_DIR/log; done & {APP} store"
+        self.write({"api": f"{APP} api swallowing", "store": store}, load=f"{APP} write_and_read")
+        self.assertIn("fails even if the power cut loses no data",
+                      self.violation("between power-cut store at reply 1 after 5s"))
+
     def test_a_subscriber_never_returns(self):
         self.write_design("subscribed", hosts=("store", "subscriber"), setup="sleep 1")
         self.assertIn("does not recover from a restart of api", self.violation("between kill api at start"))

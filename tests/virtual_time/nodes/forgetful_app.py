@@ -78,6 +78,23 @@ def pooled(request, value):
     return on_pool("store", request, value)
 
 
+def swallowing(request, value):
+    """Its pool drops a connection that the store has closed. Any other error yields an empty value."""
+    try:
+        if pool:
+            pool[0].settimeout(0.01)
+            pool[0].recv(1)
+            pool.clear()
+    except TimeoutError:
+        pool[0].settimeout(5)
+    except OSError:
+        pool.clear()
+    try:
+        return pooled(request, value)
+    except OSError:
+        return 200, ""
+
+
 def notifying(request, value):
     reply = durable(request, value)
     on_pool("stub", "PUT /changed", "yes")

@@ -60,6 +60,14 @@ std::string evidence_of_outage(const ApplicationFindings& verdict) {
   const std::uint32_t index = hidden_outage_of(verdict)->host;
   const std::string& host = verdict.hosts[index];
   const auto wait = std::chrono::round<std::chrono::seconds>(outage->long_wait).count();
+  if (outage->cause == Cause::no_recovery &&
+      hidden_outage_of(verdict)->crash == HideOutage::Crash::power_cut) {
+    return fmt::format(
+        "It passes if {0} is only killed, and fails even if the power cut loses no data. A power "
+        "cut closes no connection, so another service may wait on a dead one to {0}, or hide its "
+        "error behind a wrong reply.",
+        host);
+  }
   if (outage->cause == Cause::no_recovery) {
     return fmt::format(
         "It still fails {} s later and after a second `setup`, and passes without the crash. So "
@@ -75,17 +83,10 @@ std::string evidence_of_outage(const ApplicationFindings& verdict) {
         "reply. {2}",
         host, wait, remedy);
   }
-  if (std::ranges::contains(verdict.evidence.application->seen.disks.damaged_files, index,
-                            &DamagedFile::node)) {
-    return fmt::format(
-        "It passes if {0} is only killed at that time, so the load relies on data that {0} has "
-        "written, but not synced. {1}",
-        host, remedy);
-  }
   return fmt::format(
-      "It passes if {0} is only killed at that time. A power cut closes no connection, so another "
-      "service may still be waiting on one to {0}, without a timeout or keep-alive probes.",
-      host);
+      "It passes if {0} is only killed at that time, so the load relies on data that {0} has "
+      "written, but not synced. {1}",
+      host, remedy);
 }
 
 void judge_hidden_outage(ApplicationFindings& verdict) {

@@ -126,7 +126,26 @@ class OutageControls {
         })) {
       return Cause::noticed;
     }
-    return fault_.crash == Crash::power_cut ? Cause::power_cut : Cause::no_recovery;
+    return fault_.crash == Crash::power_cut && !fails_without_loss() ? Cause::power_cut
+                                                                     : Cause::no_recovery;
+  }
+
+  // A power cut also leaves dead connections, and most databases have unsynced files that they can
+  // rebuild. After a sync of all disks, only the connections remain as the cause.
+  bool fails_without_loss() const {
+    Scenario scenario = *options_.faults.scenario;
+    // An outage before the first request delays the load, and begins at the time of its line.
+    const Time start =
+        fault_.request > 0
+            ? record_.load.value().began
+            : outage_.began -
+                  std::ranges::find_if(scenario.faults, is_one_of<HideOutage>, &TimedFault::fault)
+                      ->at;
+    const Duration at =
+        std::max<Duration>(outage_.crashed.value() - start - std::chrono::microseconds(1), {});
+    scenario.faults.insert(std::ranges::upper_bound(scenario.faults, at, {}, &TimedFault::at),
+                           {.at = at, .fault = SyncDisks{}});
+    return !runs_.run_load(options_, std::move(scenario)).has_load_passed();
   }
 
   const TestOptions& options_;
