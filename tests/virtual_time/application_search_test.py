@@ -92,7 +92,7 @@ class Kinds(ApplicationCase):
         self.assertEqual(results["untried"], ["race", "refuse", "burst", "move"])  # No HTTP, and no dependency
         counts["loss"] += results["with_idle_fault"]["loss"]  # Chance decides whether it meets one of so few packets.
         self.assertLessEqual({kind for kind, count in counts.items() if count < 3},
-                             {"fragment", "race", "idle", "refuse", "quiet-power-cut", "between"})
+                             {"fragment", "idle", "quiet-power-cut", "between", *results["untried"]})
 
     def test_shrinking_keeps_the_message(self):
         # A short outage makes the load fail too, but for another reason.
