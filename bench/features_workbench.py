@@ -127,6 +127,13 @@ def write_web_application(trial: Trial) -> None:
     write_application(trial, "true", f"{sys.executable} -m http.server 8000")
 
 
+def copy_application_with_database(trial: Trial) -> None:
+    """The corrected example `lock` has two replicas in Node.js, and Redis."""
+    shutil.copytree(Path(__file__).parent.parent / "examples/applications/lock", trial.directory, dirs_exist_ok=True)
+    with open(trial.directory / "bruit.toml", "a") as file:
+        file.write("[environment]\nBUG = 'none'\n")
+
+
 def replay(trial: Trial) -> Cost:
     """`flood` loses a value if a message is lost."""
     flood = ["--bin", trial.bruit, "--", "node", "--strategy", "flood"]
@@ -154,6 +161,8 @@ ROWS = [
     Row("`bruit hunt`, a node", 2, "tests", bruit(HUNT.replace("SHARD", ""), (0, 2))),
     Row("`bruit hunt`, an application", 3, "tests",
         after(write_web_application, bruit("hunt --seed {seed} --jobs 1 --tests {size}", (0, 2)))),
+    Row("`bruit hunt`, threads and a database", 3, "tests",
+        after(copy_application_with_database, bruit("hunt --seed {seed} --jobs 1 --tests {size}", (0, 2)))),
     Row("`bruit hunt merge`", 1, "tests",
         after(shards(HUNT), bruit("hunt merge hunt-0-of-2.json hunt-1-of-2.json", (0, 2)))),
     Row("`bruit replay`", 2, "findings", replay),

@@ -247,7 +247,7 @@ class Searches(ImageCase):
         for user in "app", "app", "root":
             self.write({"s": {"image": "./image.tar", "user": user, "environment": {"HOME": "/"}}})
             run = self.run_application("--warm-starts", starts)
-            is_warm = "warm_programs" in self.file_uses()
+            is_warm = "s" in self.file_uses().get("warm_programs", [])
             hashes.append((run.results["trace-hash"], is_warm, self.said_by("s")))
         self.skip_unless_repeatable(run.results)
         self.assertEqual([each[1:] for each in hashes], [(False, ["1234"]), (not IS_ARM64, ["1234"]), (False, ["0"])])

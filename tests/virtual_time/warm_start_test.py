@@ -1,4 +1,4 @@
-"""Warm starts: a test is the same with them, and no finding depends on them."""
+"""Warm starts: a test is the same with tapes, and no finding depends on them."""
 import os
 import resource
 import subprocess
@@ -29,7 +29,7 @@ class WarmCase(ProjectCase):
 
     def observe(self, run):
         uses = self.file_uses()
-        self.warm_starts = len(uses.pop("warm_programs", []))
+        self.warm_starts = uses.pop("warm_programs", []).count("s")
         return run.results["trace-hash"], self.output("s"), uses
 
 
@@ -37,62 +37,95 @@ class Copies(WarmCase):
     def assert_is_same(self, *flags, warm_starts):
         self.starts.write_text("")
         cold = self.observe(self.run_application("--no-report", *flags))
-        self.assertEqual(self.run_warm(*flags), cold)
+        self.run_warm()
         self.assertEqual(self.warm_starts, 0)
-        self.assertEqual(self.run_warm(*flags), cold)
+        for _ in range(2 if flags else 1):
+            self.assertEqual(self.run_warm(*flags), cold)
         self.assertEqual(self.warm_starts, warm_starts)
+
+    def assert_notices_change(self, said):
+        """One test may find that the tape is stale, and the next records a new one."""
+        counts = []
+        for _ in range(3):
+            self.run_warm()
+            self.assertEqual(self.said_by("s"), [said])
+            counts.append(self.warm_starts)
+        self.assertEqual((counts[0], counts[2]), (0, 1))
 
     def test_a_copy_has_the_state_of_its_original_and_a_restart_keeps_its_time(self):
         self.write({"s": f"{self.node('start_state.py')} pass{STAY}"})
         self.assert_is_same(*self.faults("0s power-cut s undo all", "1234ms restart s"), warm_starts=2)
         self.assertEqual([self.said_by("s").count(line) for line in ("handled", "b'kept'")], [2, 2])
 
-    def test_a_prologue_ends_before_a_call_whose_effect_a_copy_would_lack(self):
-        for statement in ("os.umask(0o71)", "os.chdir('/')", "resource.setrlimit(resource.RLIMIT_CORE, (7, 7))",
-                          "LIBC.personality(0x60000)", "pipe = os.pipe()", "waiter.register(1)"):
-            with self.subTest(statement):
-                self.write({"s": f"{self.node('start_state.py')} \"{statement}\"{STAY}"})
-                self.assert_is_same(warm_starts=1)
-
-    def test_a_program_starts_as_usual_after_an_unseen_effect_that_a_copy_would_lack(self):
-        for statement in "memory.madvise(18)", "os.set_inheritable(0, False)", "directory = os.open('/', 0)":
-            with self.subTest(statement):
-                self.write({"s": f"{self.node('start_state.py')} \"{statement}\"{STAY}"})
-                self.assert_is_same(warm_starts=0)
-
-    def test_a_prologue_includes_a_test_for_ipv6(self):
-        """The later socket shows how many sockets and ports were used before it."""
-        self.write({"s": self.script("""import socket
-with socket.socket(socket.AF_INET6) as probe: probe.bind(("::1", 0))
-import asyncio, os
-later = socket.create_server(("", 0))
-print(later.getsockname(), os.readlink(f"/proc/self/fd/{later.fileno()}"))""") + STAY})
+    def test_a_copy_has_the_settings_of_its_process(self):
+        statements = ("os.umask(0o71); os.chdir('/'); resource.setrlimit(resource.RLIMIT_CORE, (7, 7)); "
+                      "LIBC.personality(0x60000); waiter.register(1); memory.madvise(18); "
+                      "os.set_inheritable(0, False); directory = os.open('/', 0); "
+                      "server = __import__('socket').create_server(('', 0))")
+        self.write({"s": f"{self.node('start_state.py')} \"{statements}\"{STAY}"})
         self.assert_is_same(warm_starts=1)
-        self.assertIn(b"asyncio/base_events.py", self.starts.read_bytes())
 
-    def test_a_prologue_includes_the_lookup_of_a_user(self):
-        """Without HOME, Python looks for the user's own modules in this way."""
-        self.write({"s": "env -u HOME " + self.script("""import os, pwd
+    def test_restored_programs_go_on_as_their_originals(self):
+        for case, said in (("discarded_memory", "[120, 0, 120, 0]"), ("memory_of_a_child", "b'child!'"),
+                           ("unmapped_file", "b'kept'"), ("database", "[(7,)]"),
+                           ("threads_and_signals", "[b'child\\n', 'alarm']"), ("open_input", "(4, b'_state')"),
+                           ("unknown_call", "0")):
+            with self.subTest(case):
+                # The fault comes before the rest, so the first image is the last that serves.
+                self.write({"s": f"{self.node('taped_state.py')} {case}", "idle": "sleep 1d"})
+                self.assert_is_same(*self.faults("setup 1ms kill idle", "setup 2ms restart idle"), warm_starts=1)
+                self.assertEqual(self.said_by("s"), [said])
+
+    def test_a_start_includes_a_test_for_ipv6_and_the_lookup_of_a_user(self):
+        """The later socket shows how many sockets and ports were used before it."""
+        self.write({"s": "env -u HOME " + self.script("""import os, pwd, socket
+with socket.socket(socket.AF_INET6) as probe: probe.bind(("::1", 0))
 found = pwd.getpwuid(os.getuid()), open("/etc/nsswitch.conf").read(), os.stat("/etc/nsswitch.conf")
 import asyncio
-print(found)""") + STAY})
-        self.assert_is_same(warm_starts=1)
-        self.assertIn(b"asyncio/base_events.py", self.starts.read_bytes())
+later = socket.create_server(("", 0))
+print(found, later.getsockname(), os.readlink(f"/proc/self/fd/{later.fileno()}"))""") + STAY})
+        self.assert_is_same(*self.faults("0s kill s", "1s restart s"), warm_starts=2)
 
-    def test_a_nearly_full_file_stores_a_start_only_when_its_time_recurs(self):
+    def test_a_test_with_faults_records_only_a_start_that_recurs(self):
         self.write({"s": HEAVY + STAY})
-        self.run_warm(*self.faults("0s kill s", "1s restart s"))
         counts = []
-        for time_of_restart in "2s", "3s", "2s", "2s":
-            os.truncate(self.starts, 900 << 20)
-            self.run_warm(*self.faults("0s kill s", f"{time_of_restart} restart s"))
+        for _ in range(3):
+            self.run_warm(*self.faults("0s pause s", "1s resume s"))
             counts.append(self.warm_starts)
-        self.assertEqual(counts, [1, 1, 1, 2])
+        self.assertEqual(counts, [0, 0, 1])
 
-    def test_a_short_prologue_is_not_stored(self):
-        self.write({"s": f"ls /dev/null{STAY}"})
+    def test_a_short_start_has_no_tape(self):
+        self.write({"s": "exec sleep 1d"})
         self.assert_is_same(warm_starts=0)
-        self.assertEqual(self.starts.stat().st_size, 0)
+
+    def test_a_test_begins_again_if_a_host_departs_from_its_tape(self):
+        word = self.put("out/word", "one")
+        self.write({"s": self.script("import asyncio\nprint(open('out/word').read())\nimport unittest") + STAY},
+                   shared=["out"])
+        self.run_warm()
+        word.write_text("two")
+        counts = []
+        for _ in range(3):
+            self.run_warm()
+            self.assertEqual(self.said_by("s"), ["two"])
+            counts.append(self.warm_starts)
+        # After two mismatches, the tape ends before that file.
+        self.assertEqual(counts, [0, 0, 1])
+        self.assertEqual(len(list((self.directory / "store/application").glob("2*"))), 5)
+
+    def test_tapes_leave_half_of_a_small_disk_free(self):
+        if os.geteuid() != 0:
+            self.skipTest("only root can mount the small disk")
+        self.write({"s": HEAVY + STAY, "t": self.script("import asyncio, socket\ndata = b'x' * (20 << 20)\n"
+                                                        "socket.create_server(('', 0))") + STAY})
+        cold = self.run_application("--no-report").results["trace-hash"]
+        disk = self.top / "disk"
+        disk.mkdir()
+        script = f'mount -t tmpfs -o size=8m disk {disk} && touch {disk}/f && "$@" >&2 && "$@" && stat -c %s {disk}/f >&2'
+        run = self.bruit("test", "--app", "bruit.toml", "--seed", 1, "--date", DATE, "--warm-starts", disk / "f",
+                         prefix=["unshare", "--mount", "sh", "-c", script, "sh"])
+        self.assertEqual(run.results["trace-hash"], cold)
+        self.assertLessEqual(int(run.said.split()[-1]), 5 << 20)
 
     def test_each_change_of_an_input_between_two_tests_is_noticed(self):
         def edit_in_place(text):
@@ -115,9 +148,7 @@ print(found)""") + STAY})
                              (lambda: subprocess.run(["ln", "-sf", "targets/second", self.directory / "link"],
                                                      check=True), "two a b True 2")):
             change()
-            for warm_starts in 0, 1:
-                self.run_warm()
-                self.assertEqual((self.said_by("s"), self.warm_starts), ([said], warm_starts))
+            self.assert_notices_change(said)
 
     def test_a_change_of_a_type_or_of_a_count_of_links_is_noticed(self):
         entry = self.put("plugins/entry")
@@ -137,17 +168,12 @@ print(found)""") + STAY})
         for change, said in ((lambda: None, "ENOENT"), (entry.touch, "ENOTDIR"),
                              (lambda: (entry.unlink(), entry.symlink_to("entry")), "ELOOP")):
             change()
-            for warm_starts in 0, 1:
-                self.run_warm()
-                self.assertEqual((self.said_by("s"), self.warm_starts), ([said], warm_starts))
+            self.assert_notices_change(said)
 
     def test_a_prepared_file_is_the_same_input_in_each_test(self):
         self.write({"s": {"prepare": "echo made > settings",
                           "command": self.script("import asyncio\nprint(open('settings').read())") + STAY}})
         self.assert_is_same(warm_starts=1)
-        size = self.starts.stat().st_size
-        self.run_warm()
-        self.assertEqual(self.starts.stat().st_size, size)
 
     def test_a_file_that_the_test_has_written_is_read_again(self):
         self.put("count", "")
@@ -168,6 +194,12 @@ class CopiesOfAnOrdinaryUser(WarmCase):
 
 
 class Searches(WarmCase):
+    def test_each_test_of_a_search_is_the_same_without_tapes(self):
+        """The second run of each test has none, and a difference would leave that test undecided."""
+        self.write_store("synced")
+        run = self.hunt("--tests", 10, "--check-repeat", "--jobs", 2, status=(0, 2))
+        self.assertEqual((run.results["runs"], run.results["undecided"]), (10, 0), run.said)
+
     def switches_of(self, *arguments, **options):
         before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_nvcsw
         run = self.bruit(*arguments, "--jobs", 1, **options)

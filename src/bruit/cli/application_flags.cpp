@@ -136,8 +136,8 @@ void require_private_files(const workbench::Application* application,
 
 void add_warm_start_flag(CLI::App& command, bool& starts_cold) {
   command.add_flag("--no-warm-starts", starts_cold,
-                   "Start each program of an application as usual, instead of copying a process "
-                   "that an earlier test has started. The tests are the same, and take longer");
+                   "Start each program of an application as usual, instead of copying what "
+                   "an earlier test has computed. The tests are the same, and take longer");
 }
 
 bool select_usual_application(CLI::App& command, std::string& file) {

@@ -10,7 +10,7 @@ struct OutsideFiles {
   // The absolute paths of the files that a program has read or executed, and that none has changed.
   // It has no caches.
   std::vector<std::string> inputs;
-  std::vector<std::string> warm_programs;  // one for each warm start
+  std::vector<std::string> warm_programs;  // the name of its host for each tape that has begun
 };
 
 }  // namespace bruit::sandbox

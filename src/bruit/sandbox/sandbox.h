@@ -28,6 +28,8 @@
 
 namespace bruit::sandbox {
 
+struct TapeOptions;  // tapes.h
+
 // Runs a self-test, which takes milliseconds. Returns why sandboxes do not work here, or nothing.
 std::optional<std::string> sandbox_obstacle();
 // False if the system enforces address randomisation, which some runtimes use as a seed.
@@ -103,10 +105,8 @@ class Tracer {
   void pack_directory(const std::string& directory, const std::string& archive);
   static void unpack_directory(const std::string& archive, const std::string& directory);
 
-  // Programs that start as in another test become copies of the processes that this file has, and
-  // others are added to it. It exists, begins empty, and belongs to one search. A run is the same
-  // without it. It has no effect on arm64, or without Sandbox::Options::has_long_first_turns.
-  void use_warm_starts(const std::string& file);
+  // Call this before any sandbox is created. It has no effect on arm64, or without a network.
+  void use_tapes(const TapeOptions& options);
 
   // Gives the later sandboxes, which must be hosts, this network instead of the real one. Times are
   // the caller's own, and begin at zero.

@@ -35,7 +35,7 @@ std::vector<std::string> Tracer::uncompiled_modules(std::uint32_t) const { retur
 void Tracer::pack_files(std::uint32_t, const std::string&, const std::string&) {}
 void Tracer::pack_directory(const std::string&, const std::string&) {}
 void Tracer::unpack_directory(const std::string&, const std::string&) {}
-void Tracer::use_warm_starts(const std::string&) {}
+void Tracer::use_tapes(const TapeOptions&) {}
 void Tracer::create_network(NetworkOptions) {}
 std::vector<std::uint32_t> Tracer::advance_network(std::chrono::nanoseconds) { return {}; }
 Segments* Tracer::segments() { return nullptr; }

@@ -36,7 +36,8 @@ constexpr std::string_view postgresql_scripts =
 $run pg_ctl -sw -D data stop
 )sh";
 constexpr std::string_view postgresql_start = R"sh(cd "$BRUIT_DIR"
-exec $run postgres -D data -h 0.0.0.0 -k '' -c shared_buffers=16MB -c max_files_per_process=100)sh";
+exec $run postgres -D data -h 0.0.0.0 -k '' -c shared_buffers=16MB -c max_files_per_process=100 \
+  -c recovery_init_sync_method=syncfs)sh";
 
 constexpr std::string_view mysql_options = R"sh(PATH=$PATH:/usr/sbin
 set -- --no-defaults --user="$(id -un)" --datadir="$BRUIT_DIR/data" --innodb-use-native-aio=0 \

@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,8 @@
 
 namespace bruit::sandbox {
 
+enum class TapeMode : std::uint8_t { none, recording, playing };  // warm/tape.h
+
 struct LaunchOptions {
   std::vector<std::string> command;
   std::string directory;
@@ -20,7 +23,7 @@ struct LaunchOptions {
   bool has_network = false;
   bool dates_files = false;
   bool has_append_only_files = false;
-  bool may_have_prologues = false;  // warm/prologue.h
+  TapeMode tape_mode = TapeMode::none;
   const Namespaces* namespaces = nullptr;
   bool joins_outputs = false;  // Its stdout leads to Launched::errors too.
   bool has_image = false;      // These two have the effects that image.h describes.

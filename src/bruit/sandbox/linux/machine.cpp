@@ -88,7 +88,7 @@ void release_futexes_of(const Machine& machine, const Process& process) {
 
 }  // namespace
 
-Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
+Machine::Machine(Neighbourhood& shared, Sandbox::Options options, TapeMode tape_mode)
     : neighbourhood(shared),
       host(std::move(options.host)),
       own_directory(host ? host->directory : options.own_directory),
@@ -126,7 +126,7 @@ Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
               .has_network = network() != nullptr,
               .dates_files = dates_files(),
               .has_append_only_files = host && !host->append_only_files.empty(),
-              .may_have_prologues = has_long_first_turns,
+              .tape_mode = tape_mode,
               .namespaces = namespaces ? &*namespaces : nullptr,
               .joins_outputs = options.joins_outputs,
               .has_image = image() != nullptr,
@@ -193,6 +193,7 @@ void Machine::date_own_directories() {
     struct stat directory{};
     if (::stat(threads.front().tracee.proc_path("root" + path).c_str(), &directory) != 0) continue;
     times.note_creation(directory, wall_time());
+    if (!is_in_view(path)) own_devices.push_back(directory.st_dev);
   }
 }
 
@@ -201,6 +202,7 @@ Machine::~Machine() {
   for (Process& process : processes) end_process(process);
   for (const pid_t zombie : zombies_) ::waitpid(zombie, nullptr, WNOHANG);
   if (network() != nullptr) network()->settle();
+  for (const dev_t device : own_devices) neighbourhood.file_times.forget_device(device);
 }
 
 bool Machine::is_on_disk(const std::string& path) const {
@@ -319,7 +321,8 @@ pid_t Machine::adopt(pid_t tid, Process& parent) {
                          .fault_action = parent.fault_action,
                          .sync_errors = parent.sync_errors,
                          .opening_sizes = parent.opening_sizes,
-                         .user = parent.user});
+                         .user = parent.user,
+                         .is_taped = parent.is_taped});
     process = &processes.back();
   }
   threads.push_back({.tracee = Tracee(tid), .process = process});

@@ -31,8 +31,9 @@
 #include "bruit/sandbox/linux/streams.h"
 #include "bruit/sandbox/linux/tracee.h"
 #include "bruit/sandbox/linux/view/view.h"
-#include "bruit/sandbox/linux/warm/start_file.h"
+#include "bruit/sandbox/linux/warm/tape_file.h"
 #include "bruit/sandbox/sandbox.h"
+#include "bruit/sandbox/tapes.h"
 
 namespace bruit::sandbox {
 
@@ -111,6 +112,13 @@ struct FileWatcher {
   int seen_size = 0;           // the bytes of the unread events for which threads have been woken
 };
 
+// A descriptor whose reads a puppet skips (warm/input_descriptors.h).
+struct InputDescriptor {
+  bool is_open_in_puppet = false;
+  bool is_of_kernel = false;
+  bool has_moved = false;  // Its position may differ from the puppet's.
+};
+
 struct Process {
   pid_t pid = 0;
   pid_t parent = 0;      // its real id; 0 for the first process
@@ -132,6 +140,10 @@ struct Process {
   std::map<int, Word> opening_sizes{};
   std::optional<Descriptor> handle{};  // a pidfd, once it was needed
   PretendedUser user{};                // only in an image
+  bool is_taped = false;  // A tape has emptied it or its puppet since its exec (warm/tape.h).
+  // Only a recorder uses these two. The puppet has the instructions that end at those addresses.
+  std::map<int, InputDescriptor> input_descriptors{};
+  std::set<Word> taped_instructions{};
 };
 
 // Why a thread does not run. Every wait also ends at the thread's deadline.
@@ -232,7 +244,8 @@ struct Thread {
       pipe_wait{};             // Its `wait` is then `change`, but its call is not repeated.
   bool was_preempted = false;  // before its current call
 
-  std::optional<long> result{};  // of its current call, once finish() has set it
+  std::optional<long> result{};           // of its current call, once finish() has set it
+  std::optional<Registers> taped_call{};  // Its tape has yet to get the result of this call.
 
   // Set while it is about to make the same call again, which keeps its deadline.
   bool is_repeating = false;
@@ -284,8 +297,11 @@ struct Neighbourhood {
   std::vector<std::weak_ptr<FileWatcher>> watchers;  // of all sandboxes
   std::optional<OutsideLog> outside_log;
   std::set<FileId> prepared_files;  // the regular ones of all hosts
-  std::optional<StartFile> warm_starts;
-  std::vector<std::string> warm_programs;  // that have had a warm start
+  TapeOptions tapes;
+  std::optional<TapeFile> tape_file;       // It is open if there are tapes.
+  std::set<std::uint32_t> started_hosts;   // They are known only then.
+  std::uint32_t guessed_tapes = 0;         // of starts that may never recur
+  std::vector<std::string> warm_programs;  // the name of its host for each tape that has begun
   std::map<std::uint32_t, View> views;     // of the hosts with private files
   // A disk refers to its former view until the host starts again.
   std::vector<decltype(views)::node_type> wiped_views;
@@ -296,7 +312,7 @@ struct Neighbourhood {
 };
 
 struct Machine {
-  Machine(Neighbourhood& shared, Sandbox::Options options);
+  Machine(Neighbourhood& shared, Sandbox::Options options, TapeMode tape_mode = TapeMode::none);
   ~Machine();
   Machine(const Machine&) = delete;
   Machine& operator=(const Machine&) = delete;
@@ -367,7 +383,8 @@ struct Machine {
   std::map<std::string, std::string> abstract_names;  // of Unix sockets, with the real ones
   // The latest files in memory that stand for files of /etc and /proc, with what fstat() shows.
   std::deque<std::pair<FileId, struct stat>> system_files;
-  std::optional<int> status;  // of the first process
+  std::vector<dev_t> own_devices;  // of the file systems that its namespaces have mounted
+  std::optional<int> status;       // of the first process
   std::optional<int> server_status;
   pid_t process_one = 0;  // its real id, if the image has one
   // The caller's time. The program's clock is ahead of it by the cost of recent reads.

@@ -158,6 +158,7 @@ void forget_previous_image(Machine& machine, Process& process) {
   std::erase_if(process.timer_files, is_closed);
   std::erase_if(process.watchers, is_closed);
   process.fault_action = {};
+  process.is_taped = false;
   process.user.keeps_capabilities = false;
   std::erase_if(process.timers, [](const auto& timer) { return timer.first >= 0; });
   for (Thread& thread : machine.threads) {

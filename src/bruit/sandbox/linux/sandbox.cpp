@@ -41,8 +41,9 @@ struct Tracer::State {
 };
 
 struct Sandbox::State {
-  State(Tracer::State& tracer, Options options)
-      : machine(tracer.neighbourhood, std::move(options)), scheduler(machine, tracer.watchdog) {
+  State(Tracer::State& tracer, Options options, std::unique_ptr<Tape> tape)
+      : machine(tracer.neighbourhood, std::move(options), tape ? tape->mode() : TapeMode::none),
+        scheduler(machine, tracer.watchdog, std::move(tape)) {
     for (Thread& thread : machine.threads) prepare_image(machine, thread);
   }
 
@@ -183,8 +184,9 @@ OutsideFiles Tracer::outside_files() const {
   return files;
 }
 
-void Tracer::use_warm_starts(const std::string& file) {
-  state_->neighbourhood.warm_starts.emplace(file);
+void Tracer::use_tapes(const TapeOptions& options) {
+  state_->neighbourhood.tapes = options;
+  state_->neighbourhood.tape_file.emplace(options.file);
 }
 
 std::vector<std::string> Tracer::uncompiled_modules(std::uint32_t host) const {
@@ -289,8 +291,10 @@ std::uint64_t Tracer::crashes() const { return state_->neighbourhood.crashes; }
 
 void Tracer::halt_at_crashes(bool halts) { state_->neighbourhood.halts_at_crashes = halts; }
 
-Sandbox::Sandbox(Tracer& tracer, Options options)
-    : state_(std::make_unique<State>(*tracer.state_, std::move(options))) {}
+Sandbox::Sandbox(Tracer& tracer, Options options) {
+  std::unique_ptr<Tape> tape = Tape::open(tracer.state_->neighbourhood, options);
+  state_ = std::make_unique<State>(*tracer.state_, std::move(options), std::move(tape));
+}
 
 Sandbox::~Sandbox() = default;
 
@@ -304,9 +308,10 @@ void Sandbox::close_input() {
 void Sandbox::run(Nanos now) {
   Machine& machine = state_->machine;
   Network* const network = machine.network();
-  if (network != nullptr && network->take_change(machine.host->index)) machine.note_input();
+  const bool has_input = network != nullptr && network->take_change(machine.host->index);
+  if (has_input) machine.note_input();
   if (machine.host) machine.disk().set_time(now);
-  state_->scheduler.run(now);
+  state_->scheduler.run(now, has_input);
   if (network != nullptr) network->settle();
 }
 

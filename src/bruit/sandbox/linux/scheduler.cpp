@@ -52,8 +52,20 @@ constexpr Nanos cost_of_stop = std::chrono::microseconds(5);
 
 }  // namespace
 
-void Scheduler::run(Nanos now) {
+Tape* Scheduler::tape() {
+  if (tape_ && tape_->is_over()) tape_.reset();
+  return tape_.get();
+}
+
+void Scheduler::run(Nanos now, bool has_input) {
   BRUIT_CHECK(now >= machine_.now);
+  if (tape() != nullptr) {
+    const DiskCondition& disk = machine_.disk().condition;
+    const bool is_usual = preemption_ == 0 && !machine_.is_terminating && !disk.is_full &&
+                          !disk.is_failing && disk.sync_delay == Nanos::zero();
+    // The start of a program counts as an input anyway.
+    tape_->begin_run(machine_, {now, has_input && has_begun_, is_usual});
+  }
   machine_.spin_detector.note_virtual_time(now - machine_.now);
   machine_.now = now;
   Nanos& shown = machine_.clock.data().monotonic;
@@ -105,7 +117,7 @@ bool Scheduler::run_round() {
     machine_.note_signal(nullptr);
     signalled_changes_ = machine_.changes;
   }
-  find_changed_futexes(machine_);
+  tape() != nullptr ? tape_->find_futexes() : find_changed_futexes(machine_);
   bool has_run = false;
   std::optional<Lookout> lookout;
   for (Thread* thread : candidates()) {
@@ -168,32 +180,36 @@ void Scheduler::run_until_wait(Thread& thread) {
       next = handle_call(machine_, thread);
       continue;
     }
-    if (signal != 0) prologue_.reset();
-    machine_.has_resumed_thread = true;
-    thread.tracee.resume(std::exchange(signal, 0));
-    const Stop stop = watchdog_.await_stop(machine_, thread);
+    const Stop stop = next_stop(thread, std::exchange(signal, 0));
     machine_.spin_detector.charge(thread.effort, cost_of_stop + stop.cpu_time);
-    if (stop.kind == Stop::Kind::ended) {
-      machine_.end_process(*thread.process);
-      break;
-    }
-    if (stop.kind != Stop::Kind::event) {
-      next = on_interruption(thread, stop);
-    } else if (event_of(stop.status) != PTRACE_EVENT_SECCOMP) {
-      next = on_event(thread, stop.status, signal);
-    } else {
-      next = on_call(thread);
-    }
+    next = on_stop(thread, stop, signal);
+    if (tape() != nullptr) tape_->end_stop(thread, next);
   }
-  prologue_.reset();
 }
 
-Next Scheduler::on_call(Thread& thread) {
-  if (prologue_ && !prologue_->includes_call() && std::exchange(prologue_, {})->store()) {
-    return Next::run;
+Stop Scheduler::next_stop(Thread& thread, int signal) {
+  machine_.has_resumed_thread = true;
+  if (tape() != nullptr) return tape_->advance(watchdog_, thread, signal);
+  thread.tracee.resume(signal);
+  return watchdog_.await_stop(machine_, thread);
+}
+
+Next Scheduler::on_stop(Thread& thread, const Stop& stop, int& signal) {
+  if (stop.kind == Stop::Kind::ended) {
+    machine_.end_process(*thread.process);
+    return Next::wait;
   }
+  if (stop.kind != Stop::Kind::event) return on_interruption(thread, stop);
+  if (event_of(stop.status) != PTRACE_EVENT_SECCOMP) return on_event(thread, stop.status, signal);
+  return on_call(thread, stop);
+}
+
+Next Scheduler::on_call(Thread& thread, const Stop& stop) {
+  Word message = stop.message.value_or(0);
+  if (!stop.message && machine_.dates_files()) message = thread.tracee.event_message();
+  if (message == silent_call) return Next::run;
   Turn& turn = thread.turn;
-  if (machine_.dates_files() && thread.tracee.event_message() == quiet_call) {
+  if (message == quiet_call) {
     handle_quiet_call(machine_, thread);
     if (++turn.quiet_calls < quiet_calls_per_turn) return Next::run;
     return machine_.hold(thread, Wait::turn, {machine_.now + pause_of_busy_threads});
@@ -215,7 +231,6 @@ void Scheduler::begin_first_turn(Thread& thread) {
   if (!machine_.has_long_first_turns) return;
   machine_.clock.data().reads_left = clock_reads_in_first_turn;
   thread.turn.calls_max = calls_in_first_turn;
-  if (preemption_ == 0) prologue_ = Prologue::begin(machine_, thread);
 }
 
 bool Scheduler::should_preempt(Thread& thread) {
@@ -319,6 +334,7 @@ void Scheduler::note_output(Thread& thread) {
 }
 
 void Scheduler::note_rest() {
+  if (tape() != nullptr) tape_->note_rest();
   // A thread that missed its timeout would look like a program that hangs.
   const auto is_overdue = [&](const Thread& thread) {
     return !thread.has_ended && !thread.pipe_wait && wake_time(machine_, thread) <= machine_.now;

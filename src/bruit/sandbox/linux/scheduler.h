@@ -7,21 +7,23 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
+#include <memory>
 #include <vector>
 
 #include "bruit/sandbox/linux/machine.h"
-#include "bruit/sandbox/linux/warm/prologue.h"
+#include "bruit/sandbox/linux/warm/tape.h"
 #include "bruit/sandbox/linux/watchdog.h"
 
 namespace bruit::sandbox {
 
 class Scheduler {
  public:
-  Scheduler(Machine& machine, Watchdog& watchdog) : machine_(machine), watchdog_(watchdog) {}
+  // `tape` may be null.
+  Scheduler(Machine& machine, Watchdog& watchdog, std::unique_ptr<Tape> tape)
+      : machine_(machine), watchdog_(watchdog), tape_(std::move(tape)) {}
 
   // See Sandbox::run() and Sandbox::next_timer().
-  void run(Nanos now);
+  void run(Nanos now, bool has_input);
   Nanos next_timer() const;
   void set_preemption(double probability) { preemption_ = probability; }
 
@@ -31,7 +33,9 @@ class Scheduler {
   std::vector<Thread*> candidates();
   void take_turn(Thread& thread);
   void run_until_wait(Thread& thread);
-  Next on_call(Thread& thread);
+  Stop next_stop(Thread& thread, int signal);
+  Next on_stop(Thread& thread, const Stop& stop, int& signal);
+  Next on_call(Thread& thread, const Stop& stop);
   void start_program(Thread& thread);
   void begin_first_turn(Thread& thread);
   bool should_preempt(Thread& thread);
@@ -41,11 +45,13 @@ class Scheduler {
   Next on_exit(Thread& thread);
   void note_output(Thread& thread);
   void note_rest();
+  // Null once it is over.
+  Tape* tape();
 
   Machine& machine_;
   Watchdog& watchdog_;
-  std::optional<Prologue> prologue_;  // of the thread that runs
-  bool has_begun_ = false;            // A thread has run.
+  std::unique_ptr<Tape> tape_;
+  bool has_begun_ = false;  // A thread has run.
   double preemption_ = 0;
   std::uint64_t seen_output_ = 0;        // Streams::stdout_size() when it was last considered
   std::uint64_t signalled_changes_ = 0;  // Machine::changes when SIGIO was last considered

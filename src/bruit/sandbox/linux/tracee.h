@@ -37,6 +37,8 @@ inline int event_of(int status) { return status >> 16; }
 class Tracee {
  public:
   explicit Tracee(pid_t tid) : tid_(tid) {}
+  // It describes a call with these registers, and must not run that call.
+  Tracee(pid_t tid, const Registers& call) : tid_(tid), call_(call) {}
 
   pid_t tid() const { return tid_; }
   // /proc/TID/`name`

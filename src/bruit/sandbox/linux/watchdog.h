@@ -25,6 +25,7 @@ struct Stop {
   Nanos cpu_time{};  // that the process has used since the last stop that reported any
   // Of the call in which it was blocked. On arm64, the result of the call replaces it.
   Word first_argument = 0;
+  std::optional<Word> message{};  // Tracee::event_message(), if a tape has it
 };
 
 class Watchdog {

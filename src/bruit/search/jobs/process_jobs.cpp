@@ -119,6 +119,7 @@ bool ProcessJobs::has_sockets(const HuntCase& test) const {
 void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
   const fs::path folder = options_.folder / std::to_string(started_++);
   make_store(folder);
+  if (is_pilot(test.stage)) warm_starts_.make_room_for(test.seed);
   TestRequest request = request_for(test, options_.settings);
   request.cache = cache_of(test);
   request.store = folder;

@@ -4,14 +4,34 @@
 #include <fmt/format.h>
 
 #include <cstdlib>
+#include <utility>
+
+#include "bruit/sandbox/tapes.h"
 
 namespace bruit::workbench {
+namespace {
 
-WarmStarts::WarmStarts(const std::filesystem::path& folder) {
+platform::Descriptor create_file_in(const std::filesystem::path& folder) {
   std::string name = folder / "warm-starts-XXXXXX";
-  file_ = platform::Descriptor(::mkstemp(name.data()));
-  if (!file_.is_open()) return;
+  platform::Descriptor file(::mkstemp(name.data()));
+  if (!file.is_open()) return file;
   ::unlink(name.c_str());
+  ::fcntl(file.get(), F_SETFD, FD_CLOEXEC);
+  return file;
+}
+
+}  // namespace
+
+WarmStarts::WarmStarts(const std::filesystem::path& folder)
+    : folder_(folder), file_(create_file_in(folder)) {}
+
+// The tests that run keep the file that they have opened, and path() stays the same.
+void WarmStarts::make_room_for(std::uint64_t seed) {
+  if (std::exchange(seed_, seed) == seed || !file_.is_open() ||
+      std::cmp_less(::lseek(file_.get(), 0, SEEK_END), sandbox::tape_bytes_max / 4)) {
+    return;
+  }
+  ::dup2(create_file_in(folder_).get(), file_.get());
   ::fcntl(file_.get(), F_SETFD, FD_CLOEXEC);
 }
 

@@ -45,7 +45,7 @@ struct ClientObservations {
 struct FileUses {
   FileHashes project{};  // the inputs below the application's directory, if the test had no fault
   bool are_private = false;                  // The services had private files.
-  std::vector<std::string> warm_programs{};  // that were copies of a started process
+  std::vector<std::string> warm_programs{};  // the hosts that have played a tape
 };
 
 struct ApplicationObservations {

@@ -4,13 +4,12 @@
 
 #include <algorithm>
 #include <fstream>
-#include <memory>
 #include <vector>
 
 #include "bruit/basics/excerpt.h"
 #include "bruit/basics/figures.h"
 #include "bruit/checkers/history/store.h"
-#include "bruit/workbench/options/application.h"
+#include "bruit/workbench/runs/fault_horizon.h"
 #include "bruit/workbench/runs/sandboxed_run.h"
 #include "bruit/workbench/trace/trace_hash.h"
 
@@ -100,13 +99,8 @@ std::optional<std::string> RepeatCheck::run_again(
     const std::function<void(const Progress&)>& on_progress, const std::atomic<bool>* stop) {
   const std::filesystem::path folder = folder_ / "second-run";
   std::filesystem::create_directories(folder / "node-logs");
-  TestOptions options = options_;
+  TestOptions options = without_warm_starts(options_);
   options.environment.log_stderr = false;
-  if (options.environment.application) {
-    auto cold = std::make_shared<Application>(*options.environment.application);
-    cold->cache.warm_starts.clear();
-    options.environment.application = std::move(cold);
-  }
   RepeatCheck messages(options, folder);
   ConductLog conduct(options);
   TraceHash hash;

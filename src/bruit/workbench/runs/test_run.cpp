@@ -11,6 +11,7 @@
 #include "bruit/workbench/runs/check_control.h"
 #include "bruit/workbench/runs/conclusion.h"
 #include "bruit/workbench/runs/endless_retries.h"
+#include "bruit/workbench/runs/fault_horizon.h"
 #include "bruit/workbench/runs/move_control.h"
 #include "bruit/workbench/runs/outage_controls.h"
 #include "bruit/workbench/runs/repeat_check.h"
@@ -55,14 +56,9 @@ void run_load_controls(const Engine& engine, VirtualTimeReport& report, const Co
   run_move_control(engine.options(), record, runs);
 }
 
-}  // namespace
-
-TestRun run_test(const TestOptions& options, const Program& program,
-                 const std::filesystem::path& root,
-                 const std::function<void(const Progress&)>& on_progress,
-                 const std::atomic<bool>* stop, const Recording& recording) {
-  const Store store =
-      Store::create(root, to_string(options.load.workload), std::chrono::system_clock::now());
+TestRun run_in_store(const TestOptions& options, const Program& program, const Store& store,
+                     const std::function<void(const Progress&)>& on_progress,
+                     const std::atomic<bool>* stop, const Recording& recording) {
   const auto printer = make_packet_printer(options);
   ConductLog conduct(options);
   EventLogs logs;
@@ -132,6 +128,25 @@ TestRun run_test(const TestOptions& options, const Program& program,
   }
   conclude_test(run, std::move(observed), std::move(extra), store, recording, trace);
   return run;
+}
+
+}  // namespace
+
+TestRun run_test(const TestOptions& options, const Program& program,
+                 const std::filesystem::path& root,
+                 const std::function<void(const Progress&)>& on_progress,
+                 const std::atomic<bool>* stop, const Recording& recording) {
+  const auto create_store = [&] {
+    return Store::create(root, to_string(options.load.workload), std::chrono::system_clock::now());
+  };
+  const Store store = create_store();
+  try {
+    return run_in_store(options, program, store, on_progress, stop, recording);
+  } catch (const sandbox::TapeMismatch&) {
+    remove_tree(store.folder());
+  }
+  return run_in_store(without_warm_starts(options), program, create_store(), on_progress, stop,
+                      recording);
 }
 
 }  // namespace bruit::workbench

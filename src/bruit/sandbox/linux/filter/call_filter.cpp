@@ -24,7 +24,8 @@
 #include "bruit/sandbox/linux/filter/call_classes.h"
 #include "bruit/sandbox/linux/handlers/file_time_calls.h"
 #include "bruit/sandbox/linux/host/line_buffering.h"
-#include "bruit/sandbox/linux/warm/prologue.h"
+#include "bruit/sandbox/linux/warm/call_roles.h"
+#include "bruit/sandbox/linux/warm/puppets.h"
 
 namespace bruit::sandbox {
 namespace {
@@ -164,18 +165,35 @@ std::vector<std::uint32_t> actions_of_classes() {
   return actions;
 }
 
-void stop_at_ends_of_prologues(std::vector<std::uint32_t>& actions) {
-  const std::vector<long> unseen = unseen_calls_of_prologues();
-  for (long number = 0; number < std::ssize(actions); ++number) {
-    if (actions[number] != SECCOMP_RET_ALLOW || std::ranges::contains(unseen, number)) continue;
-    actions[number] = SECCOMP_RET_TRACE | quiet_call;
-  }
-}
-
 void stop_at_container_calls(std::vector<std::uint32_t>& actions) {
   for (const long number : container_calls()) {
     if (actions[number] == SECCOMP_RET_ALLOW) actions[number] = SECCOMP_RET_TRACE | quiet_call;
   }
+}
+
+// Each call that would pass goes on to a further test at the end.
+void stop_at_calls_for_recorder(FilterCode& code) {
+  for (std::size_t left = code.size(); sock_filter& each : code) {
+    --left;
+    if (each.code != (BPF_RET | BPF_K) || each.k != SECCOMP_RET_ALLOW) continue;
+    each = {BPF_JMP | BPF_JA, 0, 0, static_cast<std::uint32_t>(left)};
+  }
+  const std::vector<long> unseen = calls_unseen_by_tapes();
+  code.push_back(load_word(offsetof(seccomp_data, nr)));
+  for (std::size_t left = unseen.size(); const long call : unseen) {
+    code.push_back(branch_on(BPF_JEQ, static_cast<std::uint32_t>(call), left--, 0));
+  }
+  code.append_range(
+      std::array{give_action(SECCOMP_RET_TRACE | silent_call), give_action(SECCOMP_RET_ALLOW)});
+}
+
+void allow_listed_calls(FilterCode& code) {
+  constexpr std::size_t address = offsetof(seccomp_data, instruction_pointer);
+  code.insert(code.begin(),
+              {load_word(address),
+               branch_on(BPF_JEQ, static_cast<std::uint32_t>(address_of_listed_calls()), 0, 3),
+               load_word(address + sizeof(std::uint32_t)), branch_on(BPF_JEQ, 0, 0, 1),
+               give_action(SECCOMP_RET_ALLOW)});
 }
 
 }  // namespace
@@ -187,7 +205,6 @@ std::vector<sock_filter> make_call_filter(const LaunchOptions& options) {
   for (const long number : file_time_calls()) {
     if (actions[number] == SECCOMP_RET_ALLOW) actions[number] = for_file_times;
   }
-  if (options.may_have_prologues) stop_at_ends_of_prologues(actions);
   if (options.has_image) stop_at_container_calls(actions);
   FilterBuilder filter;
   if (options.has_disk) {
@@ -206,7 +223,10 @@ std::vector<sock_filter> make_call_filter(const LaunchOptions& options) {
   }
   if (options.guest != Guest::none) filter.stop_at_ioctl(TIOCGPGRP);
   allow_harmless_arguments(filter, for_file_times);
-  return filter.finish(std::move(actions));
+  FilterCode code = filter.finish(std::move(actions));
+  if (options.tape_mode == TapeMode::recording) stop_at_calls_for_recorder(code);
+  if (options.tape_mode == TapeMode::playing) allow_listed_calls(code);
+  return code;
 }
 
 }  // namespace bruit::sandbox

@@ -15,6 +15,7 @@
 #include "bruit/sandbox/linux/handlers/disk_paths.h"
 #include "bruit/sandbox/linux/handlers/guest_paths.h"
 #include "bruit/sandbox/linux/handlers/system_file_calls.h"
+#include "bruit/sandbox/linux/handlers/transfer.h"
 #include "bruit/sandbox/linux/host/extended_status.h"
 #include "bruit/sandbox/linux/host/line_buffering.h"
 #include "bruit/sandbox/linux/open_files.h"
@@ -39,6 +40,11 @@ void note_change(const Machine& machine, const FileStatus& file) {
 }
 
 dev_t shown_device(const Machine& machine, dev_t device) {
+  constexpr unsigned for_local_use = 242;  // Linux gives this major number to no driver.
+  const auto own = std::ranges::find(machine.own_devices, device);
+  if (own != machine.own_devices.end()) {
+    return makedev(for_local_use, static_cast<unsigned>(own - machine.own_devices.begin()));
+  }
   return machine.view != nullptr ? machine.view->shown_device(device) : device;
 }
 
@@ -52,6 +58,7 @@ AfterCall on_status(Machine& machine, Thread& thread) {
     file.st_mtim = {times.modification.seconds, times.modification.nanoseconds};
     file.st_ctim = {times.change.seconds, times.change.nanoseconds};
     file.st_mode = shown_mode(machine, thread, id_of(file), file.st_mode);
+    file.st_ino = times_of(machine).shown_inode(id_of(file));
     file.st_dev = shown_device(machine, file.st_dev);
     if (machine.image() != nullptr) thread.process->user.own(file.st_uid, file.st_gid);
     tracee.put(tracee.arg(Buffer), file);
@@ -81,6 +88,7 @@ AfterCall on_extended_status(Machine& machine, Thread& thread) {
     set(shown.change, times.change);
     if ((shown.mask & ExtendedStatus::has_birth) != 0) set(shown.birth, times.birth);
     shown.mode = static_cast<std::uint16_t>(shown_mode(machine, thread, id_of(file), shown.mode));
+    shown.inode = times_of(machine).shown_inode(id_of(file));
     const dev_t device = shown_device(machine, file.st_dev);
     shown.device = {major(device), minor(device)};
     if (machine.image() != nullptr) thread.process->user.own(shown.user, shown.group);
@@ -113,6 +121,23 @@ AfterCall on_dated_transfer(Machine& machine, Thread& thread) {
   if (Source >= 0) note_read_of(machine, thread, thread.tracee.int_arg(Source));
   if (Target >= 0) note_write_to(machine, thread, thread.tracee.int_arg(Target));
   return {};
+}
+
+// An overlay lists other inodes than stat() shows, so each name is looked up.
+AfterCall on_dated_listing(Machine& machine, Thread& thread) {
+  on_dated_transfer<0, -1>(machine, thread);
+  const int descriptor = thread.tracee.int_arg(0);
+  const std::optional<FileId> id = open_file_of(machine, thread, descriptor).id;
+  if (!id || !times_of(machine).has_changed(*id)) return {};
+  return [&machine, &tracee = thread.tracee, descriptor](long size) {
+    const Descriptor directory(::open(tracee.link_of(descriptor).c_str(), O_PATH | O_CLOEXEC));
+    for (const auto& [address, inode, name] : entries_in(tracee, static_cast<Word>(size))) {
+      struct stat file{};
+      if (::fstatat(directory.get(), name.c_str(), &file, AT_SYMLINK_NOFOLLOW) != 0) continue;
+      const ino_t shown = times_of(machine).shown_inode(id_of(file));
+      if (shown != file.st_ino) tracee.put(address, shown);
+    }
+  };
 }
 
 // The tracer does not see a store to a mapping. POSIX lets the times change as late as here.
@@ -243,7 +268,8 @@ const FileTimeRules& file_time_rules() {
         {"stat lstat fstat", on_status<1>},
         {"newfstatat", on_status<2>},
         {"statx", on_extended_status},
-        {"read readv pread64 preadv preadv2 getdents getdents64", on_dated_transfer<0, -1>},
+        {"read readv pread64 preadv preadv2 getdents", on_dated_transfer<0, -1>},
+        {"getdents64", on_dated_listing},
         {"write writev pwrite64 pwritev pwritev2", on_dated_transfer<-1, 0>},
         {"sendfile", on_dated_transfer<1, 0, 3>},
         {"splice copy_file_range", on_dated_transfer<0, 2, 4>},

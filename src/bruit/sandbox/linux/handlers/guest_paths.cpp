@@ -100,6 +100,17 @@ Descriptor open_guest_path(const Machine& machine, const Tracee& tracee, const G
   return walk_path(machine, tracee, std::move(at), path.text, path.follows_link);
 }
 
+Descriptor open_in_root(const Descriptor& root, const std::string& path, bool follows_link) {
+  constexpr Word in_root = 0x10;  // RESOLVE_IN_ROOT
+  const OpenHow how{.flags = static_cast<Word>(only_path | (follows_link ? 0 : O_NOFOLLOW)),
+                    .resolve = in_root};
+  long file = 0;
+  do {  // The kernel gives up if any process renames or mounts something during a step to "..".
+    file = ::syscall(openat2_number, root.get(), path.c_str(), &how, sizeof how);
+  } while (file < 0 && errno == EAGAIN);
+  return Descriptor(static_cast<int>(file));
+}
+
 GuestPath GuestPath::parent() const {
   const std::size_t slash = text.rfind('/', text.find_last_not_of('/'));
   return {directory, slash == std::string::npos ? "" : text.substr(0, slash + 1)};

@@ -40,13 +40,8 @@ const OpenFile* copied_file(const Machine& machine, Thread& thread, int descript
   }
   Process& process = *thread.process;
   OpenFile& file = process.files.at(descriptor);
-  if (!process.handle) {
-    process.handle = spare_descriptor(::syscall(pidfd_open_number, process.pid, 0));
-  }
-  if (!file.copy) {
-    file.copy = std::make_shared<DescriptorCopy>(
-        spare_descriptor(::syscall(pidfd_getfd_number, process.handle->get(), descriptor, 0)));
-  }
+  if (!file.copy)
+    file.copy = std::make_shared<DescriptorCopy>(copy_descriptor(process, descriptor));
   return file.copy->descriptor().is_open() ? &file : nullptr;
 }
 
@@ -91,6 +86,13 @@ Outlook outlook_of_entries(Machine& machine, Thread& thread, std::vector<pollfd>
 }
 
 }  // namespace
+
+Descriptor copy_descriptor(Process& process, int descriptor) {
+  if (!process.handle) {
+    process.handle = spare_descriptor(::syscall(pidfd_open_number, process.pid, 0));
+  }
+  return spare_descriptor(::syscall(pidfd_getfd_number, process.handle->get(), descriptor, 0));
+}
 
 Outlook outlook_of_poll(Machine& machine, Thread& thread) {
   const Tracee& tracee = thread.tracee;

@@ -45,4 +45,7 @@ class Lookout {
   bool has_unusual_sockets_;
 };
 
+// The tracer's own descriptor for the same open file. It is closed if the tracer has too many.
+Descriptor copy_descriptor(Process& process, int descriptor);
+
 }  // namespace bruit::sandbox

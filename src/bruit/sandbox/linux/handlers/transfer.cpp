@@ -1,5 +1,6 @@
 #include "bruit/sandbox/linux/handlers/transfer.h"
 
+#include <dirent.h>
 #include <sys/syscall.h>
 
 #include <algorithm>
@@ -73,6 +74,17 @@ std::optional<std::string> gather(const Tracee& tracee, const std::vector<Buffer
       return std::nullopt;
   }
   return bytes;
+}
+
+std::vector<DirectoryEntry> entries_in(const Tracee& tracee, Word size) {
+  const std::string records = gather(tracee, {{tracee.arg(1), size}}, size).value_or("");
+  std::vector<DirectoryEntry> entries;
+  dirent64 head{};
+  for (Word at = 0; at < records.size(); at += head.d_reclen) {
+    records.copy(reinterpret_cast<char*>(&head), offsetof(dirent64, d_name), at);
+    entries.push_back({tracee.arg(1) + at, head.d_ino, &records[at + offsetof(dirent64, d_name)]});
+  }
+  return entries;
 }
 
 Nanos socket_timeout(timeval value) {

@@ -47,6 +47,14 @@ std::vector<Buffer> buffers_of(const Tracee& tracee, const Transfer& transfer, W
 std::optional<std::string> gather(const Tracee& tracee, const std::vector<Buffer>& buffers,
                                   Word size_max);
 
+struct DirectoryEntry {
+  Word address = 0;  // of its record, which begins with the inode
+  Word inode = 0;
+  std::string name;
+};
+// What the call getdents64() has returned in so many bytes.
+std::vector<DirectoryEntry> entries_in(const Tracee& tracee, Word size);
+
 // The time that a value of SO_RCVTIMEO or SO_SNDTIMEO stands for.
 Nanos socket_timeout(timeval value);
 

@@ -72,6 +72,10 @@ void FileTimes::forget_files_in(const std::string& directory) {
   }
 }
 
+void FileTimes::forget_device(dev_t device) {
+  files_.erase(files_.lower_bound({device, 0}), files_.lower_bound({device + 1, 0}));
+}
+
 // A regular file keeps its time of modification, even if that is in the future. Caches such as
 // Python's compare it with the one that they have recorded, and would otherwise be rewritten in
 // every run. The real time of a directory changes whenever any program creates a file in it.
@@ -108,9 +112,26 @@ FileTime FileTimes::stamp(Entry& entry, Now now) {
   return change = FileTime::of(now);
 }
 
+ino_t FileTimes::shown_inode(FileId file) const {
+  const auto found = files_.find(file);
+  return found != files_.end() && found->second.inode != 0 ? found->second.inode : file.second;
+}
+
+// It depends on no other host, unless two choose the same number.
+ino_t FileTimes::choose_inode(Now now) {
+  constexpr std::uint64_t scatter = 0x9e37'79b9'7f4a'7c15;  // 2^64 divided by the golden ratio
+  ino_t inode =
+      now == last_choice_.first
+          ? last_choice_.second
+          : first_chosen_inode + (static_cast<std::uint64_t>(now.count()) * scatter >> 20U);
+  while (!chosen_inodes_.insert(inode).second) ++inode;
+  last_choice_ = {now, inode};
+  return inode;
+}
+
 void FileTimes::note_creation(const struct stat& file, Now now) {
   const FileTime time = FileTime::of(now);
-  files_[id_of(file)] = {{time, time, time, time}};
+  files_[id_of(file)] = {.times = {time, time, time, time}, .inode = choose_inode(now)};
 }
 
 void FileTimes::note_modification(const struct stat& file, Now now) {

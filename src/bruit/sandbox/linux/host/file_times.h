@@ -1,7 +1,8 @@
 // FileTimes: the timestamps that programs see of files, in place of the kernel's real ones.
 //
 // A file that a program has created or changed has the times of that program's wall clock. Any
-// other file shows only what is the same in every run.
+// other file shows only what is the same in every run. A file that a program has created also has
+// an inode that follows from that time, because the kernel chooses another one in each run.
 #pragma once
 
 #include <sys/stat.h>
@@ -34,6 +35,9 @@ class FileTimes {
  public:
   using Now = std::chrono::nanoseconds;  // a reading of a program's wall clock
 
+  // The chosen inodes lie above the real ones of most file systems, and a double holds them.
+  static constexpr ino_t first_chosen_inode = ino_t{1} << 44U;
+
   struct Times {
     FileTime access, modification, change, birth;
   };
@@ -46,14 +50,18 @@ class FileTimes {
   // Call this for a directory that the tracer has filled. Its files may have the inodes of removed
   // ones, which depends on the machine.
   void forget_files_in(const std::string& directory);
+  // Call this when a file system is unmounted, because another one may get its number.
+  void forget_device(dev_t device);
 
   // `file` has the kernel's values.
   Times show(const struct stat& file);
+  ino_t shown_inode(FileId file) const;
 
+  bool has_changed(FileId file) const { return files_.contains(file); }
   // Whether it belongs neither to the kernel nor to a program's own directory, and no program has
   // changed it.
-  bool is_untouched(const struct stat& file) const {
-    return !files_.contains(id_of(file)) && !kernel_devices_.contains(file.st_dev);
+  bool is_untouched(FileId file) const {
+    return !has_changed(file) && !kernel_devices_.contains(file.first);
   }
 
   void note_creation(const struct stat& file, Now now);
@@ -75,16 +83,20 @@ class FileTimes {
   struct Entry {
     Times times;
     bool was_shown = false;  // since its last change
+    ino_t inode = 0;         // unless it has its real one
   };
 
   Times times_outside(const struct stat& file) const;
   Entry& entry_of(const struct stat& file);
+  ino_t choose_inode(Now now);
   static FileTime stamp(Entry& entry, Now now);
 
   std::optional<FileTime> boot_;
   std::set<dev_t> kernel_devices_;  // of /proc and the like
   // An entry outlives its file, which may be open without a name. A new file replaces it.
   std::map<FileId, Entry> files_;
+  std::set<ino_t> chosen_inodes_;
+  std::pair<Now, ino_t> last_choice_{};
 };
 
 }  // namespace bruit::sandbox

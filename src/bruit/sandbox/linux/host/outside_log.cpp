@@ -119,10 +119,15 @@ void OutsideLog::on_rename(const Machine& machine, const std::string& from, cons
 void OutsideLog::on_use_of_descriptor(const Machine& machine, const Thread& thread, Access access) {
   if (access == Access::read && !missed_changes_.has_contested_files()) return;
   const std::string absolute = thread.tracee.path_of(thread.tracee.int_arg(0));
-  const std::string path = absolute.starts_with('/') ? outside_path_of(machine, absolute) : "";
-  if (path.empty()) return;
-  if (access == Access::list) return missed_changes_.on_listing(machine, path);
+  if (!absolute.starts_with('/')) return;
+  if (access == Access::list) return on_listing(machine, absolute);
+  const std::string path = outside_path_of(machine, absolute);
   if (missed_changes_.is_contested(path)) missed_changes_.on_read(machine, path);
+}
+
+void OutsideLog::on_listing(const Machine& machine, const std::string& directory) {
+  const std::string path = outside_path_of(machine, directory);
+  if (!path.empty()) missed_changes_.on_listing(machine, path);
 }
 
 void OutsideLog::on_open(const Machine& machine, const Thread& thread) {

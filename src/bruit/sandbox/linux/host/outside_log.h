@@ -23,6 +23,7 @@ class OutsideLog {
   void on_call(const Machine& machine, const Thread& thread);
   // The same for an open() of an absolute path with these flags, which change nothing.
   void on_lookup(const Machine& machine, const std::string& path, int flags);
+  void on_listing(const Machine& machine, const std::string& directory);
 
   MissedChanges& missed_changes() { return missed_changes_; }
   const MissedChanges& missed_changes() const { return missed_changes_; }

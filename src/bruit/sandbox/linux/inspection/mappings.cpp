@@ -7,25 +7,32 @@
 
 namespace bruit::sandbox {
 
-std::vector<ProcessMapping> readable_mappings_of(const Tracee& tracee) {
+std::vector<ProcessMapping> mappings_of(const Tracee& tracee, MappingDetails details) {
   std::vector<ProcessMapping> mappings;
-  std::ifstream file(tracee.proc_path("smaps"));
+  std::ifstream file(tracee.proc_path(details == MappingDetails::included ? "smaps" : "maps"));
   for (std::string line; std::getline(file, line);) {
-    std::istringstream fields(line);
-    std::string word;
     if (line.starts_with("Anonymous:") || line.starts_with("Swap:")) {
-      Word size = 0;
-      if (fields >> word >> size && size > 0) mappings.back().has_own_pages = true;
-    } else if (line.starts_with("VmFlags:")) {  // the last line of an entry
-      if (line.contains(" dd") || !line.contains(" rd")) mappings.pop_back();
+      if (!line.ends_with(" 0 kB")) mappings.back().has_own_pages = true;
+    } else if (line.starts_with("VmFlags:")) {
+      mappings.back().flags = line.substr(line.find(':') + 1) + " ";
     } else if (line.find('-') < line.find(' ')) {
       ProcessMapping& mapping = mappings.emplace_back();
       char dash = 0;
+      std::string device;
+      std::istringstream fields(line);
       fields >> std::hex >> mapping.begin >> dash >> mapping.end >> mapping.mode >>
-          mapping.offset >> word >> word >> std::ws;
+          mapping.offset >> device >> std::dec >> mapping.inode >> std::ws;
       std::getline(fields, mapping.path);
     }
   }
+  return mappings;
+}
+
+std::vector<ProcessMapping> readable_mappings_of(const Tracee& tracee) {
+  std::vector<ProcessMapping> mappings = mappings_of(tracee);
+  std::erase_if(mappings, [](const ProcessMapping& each) {
+    return each.has_flag("dd") || !each.has_flag("rd");
+  });
   return mappings;
 }
 

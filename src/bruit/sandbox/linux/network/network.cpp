@@ -63,11 +63,6 @@ Socket& Network::create(std::uint32_t host, Protocol protocol, bool is_ipv6) {
   return socket;
 }
 
-void Network::skip_sockets(std::uint32_t host, std::uint32_t count, std::uint32_t bound_count) {
-  next_id_ += count;
-  while (bound_count-- > 0) choose_port(host, Protocol::tcp);
-}
-
 void Network::attach(Socket& socket, pid_t process, ino_t inode, uid_t owner) {
   socket.far = close_watcher_.watch(door_.admit(process), socket.id);
   socket.inode = inode;

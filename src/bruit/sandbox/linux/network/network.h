@@ -34,9 +34,6 @@ class Network final : public Segments, public Addresses {
   const Door& door() const { return door_; }
 
   Socket& create(std::uint32_t host, Protocol protocol, bool is_ipv6 = false);
-  // Has the lasting effects of TCP sockets that a program creates and closes. So many of them are
-  // bound to port 0 in between.
-  void skip_sockets(std::uint32_t host, std::uint32_t count, std::uint32_t bound_count);
   // The process has connected the Unix socket with this inode to the door.
   void attach(Socket& socket, pid_t process, ino_t inode, uid_t owner);
   Socket* find(SocketId id);

@@ -123,6 +123,7 @@ bool SegmentFaults::overlap_requests(const OverlapRequests& overlap,
 
 // A segment of the same instant may have been sent before the fault, so none of those counts.
 void SegmentFaults::strike(const sandbox::WirePacket& packet, sandbox::SendPlan& plan) {
+  ++sent_segments_[{packet.from, packet.to}];
   for (auto& [strike, since, index] : armed_) {
     if (strike.link != HostLink{packet.from, packet.to} || Time(packet.sent) <= since ||
         strike.number == 0 || --strike.number > 0) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -67,6 +68,7 @@ class SegmentFaults {
   // What the host of an application's steps is doing.
   enum class Phase : std::uint8_t { other, load, rest };
   void set_phase(Phase phase);
+  bool has_rested() const { return has_rested_; }
   // Whether RepeatLoad::link has closed a connection, which ends the rest.
   bool has_held_fin() const { return closed_connection_ != 0; }
 
@@ -75,6 +77,8 @@ class SegmentFaults {
   // As RequestRace::act().
   core::Time act(sandbox::Segments& network, core::Time now);
 
+  // How many of the segments that a StrikeSegment counts each link has had.
+  const std::map<HostLink, std::int64_t>& sent_segments() const { return sent_segments_; }
   SegmentObservations observations(core::Time load_began) const;
 
  private:
@@ -96,6 +100,7 @@ class SegmentFaults {
   LinkEffects& effects_;
   sandbox::Subnet subnet_;
   Secrets secrets_;
+  std::map<HostLink, std::int64_t> sent_segments_;
   std::vector<Armed> armed_;
   std::optional<OverlapRequests> overlap_;  // It takes the place of the armed race.
   std::vector<FragmentSegments> fragmented_;

@@ -66,8 +66,7 @@ inline constexpr unsigned audit_architecture = AUDIT_ARCH_AARCH64;
 // The argument of clone() that says where the child finds its id.
 inline constexpr int clone_child_id_index = 4;
 
-// There are no warm starts, because a copy of a process would need its keys of pointer
-// authentication.
+// There are no tapes (warm/puppets.h).
 inline constexpr long copied_register_set = 0;
 
 // A kernel has pages of 4, 16 or 64 kB.

@@ -35,7 +35,7 @@ inline constexpr unsigned audit_architecture = AUDIT_ARCH_X86_64;
 // The argument of clone() that says where the child finds its id.
 inline constexpr int clone_child_id_index = 3;
 
-// The registers that a warm start needs beside `Registers`.
+// The registers that the image of a tape needs beside `Registers`.
 inline constexpr long copied_register_set = NT_X86_XSTATE;
 
 inline constexpr std::size_t page_size_max = 4096;
