@@ -4,7 +4,6 @@ import json
 import re
 import shutil
 import sys
-import urllib.parse
 import urllib.request
 from collections.abc import Callable
 from pathlib import Path
@@ -69,10 +68,10 @@ def serve(trial: Trial) -> Cost:
         shutil.copytree(run, run.with_name(f"20260101T000000.{number:03}Z"))
     with trial.start(trial.bruit, "serve", "--port", 0) as server:
         wait_for(lambda: re.search("Press Ctrl-C", server.said()))
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor())
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         address = re.findall(r"http://\S+", server.said())[0]
-        opener.open(address).read()  # It logs in.
-        opener.open(urllib.parse.urljoin(address, "/api/runs")).read()
+        opener.open(address).read()
+        opener.open(address.replace("/?", "/api/runs?")).read()
         server.interrupt()
         return server.finish()
 

@@ -1,5 +1,6 @@
 // The site of `bruit serve`: any target, and any body for a simulation. Whatever is asked for,
 // nothing but an answer comes, and no file from outside the (empty) store.
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -16,7 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static const Site site({.store = "/nonexistent/store", .hosts = {}, .token = "t"});
   Request request;
   request.target = text;
-  request.cookie = std::string(text) + "; bruit-token-=t";
+  request.target.insert(std::min(text.find('?'), text.size()), "?token=t&");
   const Response response = site.respond(request);
   require(response.status == 200 || response.status == 404);
   require(std::holds_alternative<std::string>(response.body));

@@ -61,7 +61,6 @@ class ServeTest(LivePageTests, unittest.TestCase):
             take_challenge(cls.folder.name, "3d", "--strategy", strategy, *name)
         cls.server, cls.address, cls.login = start_server(cls.folder.name)
         cls.driver = open_browser(1366, 900)
-        cls.driver.get(f"{cls.address}/{cls.login}")  # From now on, a cookie carries the token.
 
     @classmethod
     def tearDownClass(cls):
@@ -81,11 +80,11 @@ class ServeTest(LivePageTests, unittest.TestCase):
         self.assertEqual(errors, [])
 
     def open(self, path):
-        self.driver.get(self.address + path)
+        self.driver.get(self.address + path + (self.login.replace("?", "&") if "?" in path else self.login))
 
     def open_live(self, address_part):
         self.driver.get("about:blank")  # a new part of an address alone loads nothing
-        self.open("/live" + address_part)
+        self.driver.get(f"{self.address}/live{address_part}")
 
     def assert_agrees_with_sim(self, column):
         """Runs the command that the page offers for a cluster, and returns whether that cluster has passed."""
@@ -124,18 +123,17 @@ class ServeTest(LivePageTests, unittest.TestCase):
         self.assertEqual(verdicts, {True, False})
 
     def test_shows_only_the_live_page_without_the_token(self):
-        self.open("/live")
-        self.driver.delete_all_cookies()
-        try:
-            self.open("/")
-            self.assertIn("lacks the token", self.text("body"))
-            self.driver.get("about:blank")
-            console_errors(self.driver)  # the refusal
-            self.start()
-        finally:
-            self.open("/" + self.login)
+        self.open("/")
+        for page in "Live", "Runs":
+            self.driver.find_element(By.LINK_TEXT, page).click()
+            wait_for(self.driver, f"document.querySelector('header [aria-current]')?.textContent === '{page}'")
         wait_for(self.driver, "document.querySelectorAll('tbody tr').length === 2")
-        self.assertEqual(self.js("document.cookie"), "", "no script can read the cookie")
+        self.assertEqual(self.driver.get_cookies(), [], "a cookie would reach every port of the host")
+        self.driver.get(self.address)
+        self.assertIn("lacks the token", self.text("body"))
+        self.driver.get("about:blank")
+        console_errors(self.driver)  # the refusal
+        self.start()
 
     def test_lists_runs_and_opens_one(self):
         self.open("/")
@@ -192,8 +190,7 @@ class ServeTest(LivePageTests, unittest.TestCase):
         self.driver.find_element(By.LINK_TEXT, "Open the report").click()
         wait_for(self.driver, "document.documentElement.dataset.ready === 'true'", 30)
         self.assertEqual(self.js("self.origin"), "null")
-        self.driver.find_element(By.LINK_TEXT, "All runs").click()
-        wait_for(self.driver, "document.querySelectorAll('table.runs tbody tr').length === 2")
+        self.assertNotIn(self.login.partition("=")[2], self.js("location.href + document.referrer"))
 
     def find_bug_in_application(self, check="cat done"):
         """Adds the finding of a search to the store, and a run of `bruit test`."""

@@ -272,9 +272,9 @@ struct ServeCommand {
   std::string address;
   std::string token;
 
-  std::string get(const std::string& target, const std::string& headers = "") const {
-    return talk(address, "GET " + target + " HTTP/1.1\r\nHost: " + address + "\r\n" + headers +
-                             "Connection: close\r\n\r\n");
+  std::string get(const std::string& target) const {
+    return talk(address, "GET " + target + " HTTP/1.1\r\nHost: " + address +
+                             "\r\nConnection: close\r\n\r\n");
   }
 };
 
@@ -283,10 +283,9 @@ TEST(ServeCommandTest, GivesRunsOnlyForItsOwnToken) {
   const ServeCommand other;
   EXPECT_THAT(command.get("/api/runs"), StartsWith("HTTP/1.1 403 "));
   EXPECT_THAT(command.get("/api/runs?token=" + other.token), StartsWith("HTTP/1.1 403 "));
-  const std::string port = command.address.substr(command.address.find(':') + 1);
-  const std::string cookie = "bruit-token-" + port + "=" + command.token;
-  EXPECT_THAT(command.get("/?token=" + command.token), HasSubstr("Set-Cookie: " + cookie + ";"));
-  EXPECT_THAT(command.get("/api/runs", "Cookie: " + cookie + "\r\n"), StartsWith("HTTP/1.1 200 "));
+  EXPECT_THAT(command.get("/?token=" + command.token),
+              AllOf(StartsWith("HTTP/1.1 200 "), HasSubstr("Referrer-Policy: no-referrer"),
+                    testing::Not(HasSubstr(command.token))));
 }
 
 TEST(ServeCommandTest, AnswersUntilItIsInterrupted) {

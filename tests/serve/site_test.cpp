@@ -7,6 +7,7 @@
 
 #include <boost/json.hpp>
 #include <fstream>
+#include <map>
 
 #include "cli/bruit_command.h"
 
@@ -40,13 +41,10 @@ class SiteTest : public testing::Test {
     std::ofstream(path) << text;
   }
   Response get(const std::string& target, const std::string& host = "localhost:8080") {
-    const std::string port = host.substr(host.find_last_not_of("0123456789") + 1);
-    return get_with_cookie(target, "bruit-token-" + port + "=abc123", host);
+    return get_as_given(target + (target.contains('?') ? "&" : "?") + "token=abc123", host);
   }
-  Response get_with_cookie(const std::string& target, const std::string& cookie,
-                           const std::string& host = "localhost:8080") {
-    return site_.respond(
-        {.target = target, .host = host, .content_type = {}, .body = {}, .cookie = cookie});
+  Response get_as_given(const std::string& target, const std::string& host = "localhost:8080") {
+    return site_.respond({.target = target, .host = host, .content_type = {}, .body = {}});
   }
   boost::json::value get_json(const std::string& target) {
     const Response response = get(target);
@@ -74,37 +72,42 @@ TEST_F(SiteTest, RefusesEveryRouteOfTheStoreWithoutTheToken) {
            "/", "/compare", "/run/" + run, "/report/" + run, "/api/runs", "/api/run/" + run,
            "/api/check/" + run, "/store/" + run + "/node-logs/n0.log", "/run/no/such",
            "/web/../api/runs", "/live/../api/runs"}) {
-    for (const char* query : {"", "?token=", "?token=abc12", "?token=abc124", "?token=abc1234"}) {
-      for (const char* cookie : {"", "bruit-token-8080=", "bruit-token-8080=abc124", ";; ;",
-                                 "bruit-token-9000=abc123", "x=bruit-token-8080=abc123"}) {
-        const Response response = get_with_cookie(path + query, cookie);
-        EXPECT_EQ(response.status, 403U) << path << query << ' ' << cookie;
-        EXPECT_THAT(std::get<std::string>(response.body), HasSubstr("lacks the token"));
-        EXPECT_EQ(response.cookie, "");
-      }
+    for (const char* query : {"", "?token=", "?token=abc12", "?token=abc124", "?token=abc1234",
+                              "?key=", "?key=abc123"}) {
+      const Response response = get_as_given(path + query);
+      EXPECT_EQ(response.status, 403U) << path << query;
+      EXPECT_THAT(std::get<std::string>(response.body), HasSubstr("lacks the token"));
     }
   }
 }
 
-TEST_F(SiteTest, TheTokenInAQueryBecomesACookie) {
-  const Response first = get_with_cookie("/api/runs?token=abc123", "bruit-token-8080=older");
-  EXPECT_EQ(first.status, 200U);
-  EXPECT_EQ(first.cookie, "bruit-token-8080=abc123; Path=/; HttpOnly; SameSite=Lax");
-  EXPECT_EQ(get_with_cookie("/api/runs", "a=b; bruit-token-8080=abc123; c=d").status, 200U);
+TEST_F(SiteTest, AKeyOpensOnlyItsFileAndNoScriptRunsUnderTheToken) {
+  const std::string run = "broadcast/20260101T000000.000Z";
+  const std::string report = "/store/" + run + "/report.html";
+  const std::string log = "/store/" + run + "/node-logs/n0.log";
+  const boost::json::value described = get_json("/api/run/" + run);
+  std::map<std::string, std::string> queries;  // by path
+  for (const auto& file : described.at("files").as_array()) {
+    queries["/store/" + run + "/" + std::string(file.at("name").as_string())] =
+        "?key=" + std::string(file.at("key").as_string());
+  }
+  EXPECT_EQ(get_as_given(log + queries.at(log)).status, 200U);
+  EXPECT_THAT(get_as_given(report + queries.at(report)).policy, HasSubstr("allow-scripts"));
+  for (const std::string& other : {log, "/report/" + run, "/api/run/" + run, std::string("/")}) {
+    EXPECT_EQ(get_as_given(other + queries.at(report)).status, 403U) << other;
+  }
+  EXPECT_THAT(get(report).policy, testing::StartsWith("sandbox;"));
 }
 
 TEST_F(SiteTest, TheLivePageNeedsNoToken) {
   for (const char* path : {"/live", "/web/live.js"}) {
-    const Response response = get_with_cookie(path, "");
-    EXPECT_EQ(response.status, 200U) << path;
-    EXPECT_EQ(response.cookie, "");
+    EXPECT_EQ(get_as_given(path).status, 200U) << path;
   }
 }
 
 TEST_F(SiteTest, AnEmptyTokenOpensNothing) {
   Request request;
   request.target = "/api/runs?token=";
-  request.cookie = "bruit-token-=";
   EXPECT_EQ(Site({.store = root(), .hosts = {}}).respond(request).status, 403U);
 }
 

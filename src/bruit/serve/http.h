@@ -19,7 +19,6 @@ struct Request {
   std::string host;          // the header Host
   std::string content_type;  // the header Content-Type
   std::string body;
-  std::string cookie{};  // the header Cookie
 };
 
 // What a response consists of: text, or a file that is read while it is sent.
@@ -31,7 +30,6 @@ struct Response {
   Body body;
   // Content-Security-Policy: what the page may do.
   std::string policy = "default-src 'self'; img-src 'self' data:";
-  std::string cookie{};  // the header Set-Cookie; empty for none
 };
 
 // A path and the pairs of a query, percent-decoded. Parts of a path that are "." or ".." stay as

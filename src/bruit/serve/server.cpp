@@ -52,8 +52,7 @@ http::message_generator to_message(Response response, unsigned version, bool kee
     message.set(http::field::cache_control, "no-store");
     message.set("Content-Security-Policy", response.policy);
     message.set("X-Content-Type-Options", "nosniff");
-    message.set("Referrer-Policy", "no-referrer");
-    if (!response.cookie.empty()) message.set(http::field::set_cookie, response.cookie);
+    message.set("Referrer-Policy", "no-referrer");  // The URL of a page has the token.
     message.keep_alive(keep_alive);
   };
   if (const auto* path = std::get_if<std::filesystem::path>(&response.body)) {
@@ -86,7 +85,6 @@ Request to_request(const http::request<http::string_body>& message) {
   request.host = message[http::field::host];
   request.content_type = message[http::field::content_type];
   request.body = message.body();
-  request.cookie = message[http::field::cookie];
   return request;
 }
 

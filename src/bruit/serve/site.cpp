@@ -5,6 +5,7 @@
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 #include <optional>
+#include <ranges>
 
 #include "bruit/checkers/history/edn_json.h"
 #include "bruit/checkers/history/history_io.h"
@@ -16,7 +17,6 @@
 #include "bruit/serve/live_request.h"
 #include "bruit/serve/live_run.h"
 #include "bruit/serve/run_results.h"
-#include "bruit/serve/token.h"
 #include "bruit_serve/embedded.h"
 
 namespace bruit::serve {
@@ -109,6 +109,8 @@ std::string content_type(const std::string& name) {
 
 // Scripts of a report may run, but as a page of nobody's.
 constexpr const char* report_policy = "sandbox allow-scripts; default-src 'unsafe-inline' data:";
+// Under a URL with the token, a script could pass that token on by navigating to another site.
+constexpr const char* scriptless_policy = "sandbox; default-src 'unsafe-inline' data:";
 
 Response page(std::string_view html) {
   Response response;
@@ -204,12 +206,12 @@ Response Site::respond(const Request& request) const {
   if (!target) {
     return text_response(404, "The URL is not valid. Percent-encode its special characters.\n");
   }
-  const bool logs_in = has_token_in_query(*target, options_.token);
-  if (!logs_in && !is_public(*target) && !has_token_in_cookie(request, options_.token)) {
+  const bool shows_token = has_token(*target, options_.token);
+  if (!shows_token && !is_public(*target) && !keys_.has_key(*target)) {
     return refusal_without_token(*target);
   }
   Response response = route(*target, request);
-  if (logs_in) response.cookie = token_cookie(request, options_.token);
+  if (shows_token && response.policy == report_policy) response.policy = scriptless_policy;
   return response;
 }
 
@@ -294,8 +296,13 @@ Response Site::describe_run(const RunName& run) const {
   whole["results"] = results ? std::move(*results) : json::value();
   json::array list;
   for (const auto& file : *files) {
-    list.push_back(json::object{{"name", file.name}, {"size", file.size}});
+    std::vector<std::string> path{"store", run.workload, run.time};
+    for (const auto part : std::views::split(file.name, '/'))
+      path.emplace_back(std::from_range, part);
+    list.push_back(
+        json::object{{"name", file.name}, {"size", file.size}, {"key", keys_.key_of(path)}});
   }
+  whole["report_key"] = keys_.key_of({"report", run.workload, run.time});
   whole["files"] = std::move(list);
   return script_response(whole);
 }

@@ -11,7 +11,8 @@
 //     POST /api/simulate                 live_run.h
 //     POST /api/frontier                 frontier.h
 //
-// Only the live page, its simulations and the files of /web need no token (token.h).
+// Only the live page, its simulations and the files of /web need no token. A file of a run and
+// its report also open with their own keys, which /api/run lists (token.h).
 //
 // Files of the store come with a policy that keeps them from acting as a page of this site: they
 // hold what the nodes under test wrote.
@@ -24,6 +25,7 @@
 
 #include "bruit/serve/http.h"
 #include "bruit/serve/run_store.h"
+#include "bruit/serve/token.h"
 
 namespace bruit::serve {
 
@@ -57,6 +59,7 @@ class Site {
 
   SiteOptions options_;
   RunStore store_;
+  mutable FileKeys keys_;
 };
 
 }  // namespace bruit::serve

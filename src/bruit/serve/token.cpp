@@ -4,7 +4,6 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <system_error>
@@ -20,13 +19,6 @@ bool is_token(std::string_view given, std::string_view token) {
   return difference == 0;
 }
 
-// Browsers share cookies between the ports of a host. Without the port in its name, the cookie of a
-// second server would replace that of the first.
-std::string cookie_name(const Request& request) {
-  const std::string_view host = request.host;
-  return fmt::format("bruit-token-{}", host.substr(host.find_last_not_of("0123456789") + 1));
-}
-
 }  // namespace
 
 std::string draw_token() {
@@ -40,23 +32,21 @@ std::string draw_token() {
   return token;
 }
 
-bool has_token_in_query(const Target& target, std::string_view token) {
+bool has_token(const Target& target, std::string_view token) {
   return is_token(target.argument("token"), token);
 }
 
-bool has_token_in_cookie(const Request& request, std::string_view token) {
-  const std::string prefix = cookie_name(request) + '=';
-  for (std::string_view rest = request.cookie; !rest.empty();) {
-    const std::string_view cookie = rest.substr(0, rest.find(';'));
-    if (cookie.starts_with(prefix) && is_token(cookie.substr(prefix.size()), token)) return true;
-    rest.remove_prefix(std::min(rest.find_first_not_of("; ", cookie.size()), rest.size()));
-  }
-  return false;
+std::string FileKeys::key_of(const std::vector<std::string>& path) {
+  const std::scoped_lock lock(mutex_);
+  std::string& key = keys_[path];
+  if (key.empty()) key = draw_token();
+  return key;
 }
 
-// A report has no origin, so a browser would omit a SameSite=Strict cookie from its links.
-std::string token_cookie(const Request& request, std::string_view token) {
-  return fmt::format("{}={}; Path=/; HttpOnly; SameSite=Lax", cookie_name(request), token);
+bool FileKeys::has_key(const Target& target) const {
+  const std::scoped_lock lock(mutex_);
+  const auto known = keys_.find(target.path);
+  return known != keys_.end() && is_token(target.argument("key"), known->second);
 }
 
 }  // namespace bruit::serve

@@ -192,8 +192,6 @@
     view.showTimes(from, from + 1e6);
   };
 
-  // These are the paths at which `bruit serve` has a report.
-  byId('back').hidden = !location.protocol.startsWith('http') || !/^\/(store|report)\/[^/]+\/(\d{8}T|latest)/.test(location.pathname);
   bruit.summary();
   bruit.registers();
   bruit.banks();

@@ -19,6 +19,17 @@ export function scroller(box) {
   return box;
 }
 
+// The token travels in the query of each page and request, because a cookie would reach every port of the host.
+export function withToken(path, query = {}) {
+  const token = new URLSearchParams(location.search).get("token");
+  const all = new URLSearchParams(token ? { ...query, token } : query);
+  return all.size > 0 ? `${path}?${all}` : path;
+}
+
+export function addTokenToHeader() {
+  for (const link of document.querySelectorAll("header a")) link.href = withToken(link.pathname);
+}
+
 export async function fetchJson(path, options) {
   const response = await fetch(path, options).catch(() => { throw new Error("The server is not responding. Start it with `bruit serve`."); });
   if (response.ok) return response.json();
@@ -83,7 +94,7 @@ export const runTitle = (run) => [run.name, workloadOf(run), program(run)].filte
 
 export const runName = (run) => `${run.workload}/${run.time}`;
 // Its page. A folder may be called anything.
-export const runAddress = (run) => `/run/${encodeURIComponent(run.workload)}/${encodeURIComponent(run.time)}`;
+export const runAddress = (run) => withToken(`/run/${encodeURIComponent(run.workload)}/${encodeURIComponent(run.time)}`);
 
 // Milliseconds as people say them: "250 ms", "1.5 s".
 export function duration(time) {

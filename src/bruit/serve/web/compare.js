@@ -1,5 +1,7 @@
 // Two runs side by side: their figures, and every other result that differs.
-import { element, fetchJson, readableTime, runAddress, runTitle, scroller, shortTime, showError, verdict } from "./common.js";
+import { addTokenToHeader, element, fetchJson, readableTime, runAddress, runTitle, scroller, shortTime, showError, verdict, withToken } from "./common.js";
+
+addTokenToHeader();
 
 const place = document.getElementById("comparison");
 
@@ -29,7 +31,7 @@ function difference(a, b) {
 try {
   const names = ["a", "b"].map((key) => new URLSearchParams(location.search).get(key) ?? "");
   if (names.includes("")) throw new Error("Choose two runs in the list of runs.");
-  const runs = await Promise.all(names.map((name) => fetchJson(`/api/run/${name.split("/").map(encodeURIComponent).join("/")}`)));
+  const runs = await Promise.all(names.map((name) => fetchJson(withToken(`/api/run/${name.split("/").map(encodeURIComponent).join("/")}`))));
   const [left, right] = runs.map((run) => new Map(flatten(run.results ?? {})));
   // A seed is no quantity; and the same word of approval twice says nothing.
   for (const run of runs) run.seed = run.seed?.toString();

@@ -4,7 +4,7 @@
 // does to a cluster at some moment becomes a line of the schedule, and both run again with it: what
 // was before that moment comes out the same, so the films go on from there.
 import { ClusterPanel } from "./cluster_panel.js";
-import { count, duration, element, milliseconds, ratio } from "./common.js";
+import { count, duration, element, milliseconds, ratio, withToken } from "./common.js";
 import { addCopyBox } from "./copy.js";
 import { countUpTo, makeFilm, nextEvent } from "./film.js";
 import { drawFrontier } from "./frontier_view.js";
@@ -388,7 +388,7 @@ addEventListener("resize", redraw);
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", redraw);
 
 at("pages").append(...pages.map(([title, address]) =>
-  element("a", address === location.pathname ? { href: address, ariaCurrent: "page" } : { href: address }, title)));
+  element("a", { href: withToken(address), ariaCurrent: address === location.pathname ? "page" : null }, title)));
 makeForm(at("options"), (name) => {
   if (name === "nodes") letGo();
   run();

@@ -1,5 +1,7 @@
 // The list of runs: sorted by any column, filtered by any word; two of them can be compared.
-import { count, element, fetchJson, program, ratio, readableTime, replayCommands, runAddress, runName, shortTime, showError, verdict, workloadOf } from "./common.js";
+import { addTokenToHeader, count, element, fetchJson, program, ratio, readableTime, replayCommands, runAddress, runName, shortTime, showError, verdict, withToken, workloadOf } from "./common.js";
+
+addTokenToHeader();
 
 const place = document.getElementById("runs");
 const submit = document.getElementById("submit");
@@ -111,7 +113,7 @@ document.getElementById("compare").addEventListener("submit", (event) => {
   if (chosen.size !== 2) return;
   // The older one first: the names end in the time.
   const [a, b] = [...chosen].sort((left, right) => left.split("/")[1].localeCompare(right.split("/")[1]));
-  location.href = `/compare?a=${encodeURIComponent(a)}&b=${encodeURIComponent(b)}`;
+  location.href = withToken("/compare", { a, b });
 });
 place.addEventListener("change", ({ target }) => {
   if (target.type !== "checkbox") return;
@@ -122,13 +124,13 @@ place.addEventListener("change", ({ target }) => {
 filter.addEventListener("input", show);
 
 try {
-  const answer = await fetchJson("/api/runs");
+  const answer = await fetchJson(withToken("/api/runs"));
   runs = answer.runs;
   all = answer.count;
   if (runs.length === 0) {
     filter.parentElement.hidden = true;
     place.replaceChildren(element("p", {}, `There are no runs in ${answer.store} yet. `, element("code", {}, "bruit test"),
-      " and ", element("code", {}, "bruit challenge"), " create runs. You can also open a ", element("a", { href: "/live" }, "live simulation"), "."));
+      " and ", element("code", {}, "bruit challenge"), " create runs. You can also open a ", element("a", { href: withToken("/live") }, "live simulation"), "."));
   } else {
     show();
   }
