@@ -46,7 +46,7 @@ class Schedules(DependencyCase):
     def test_a_stale_address_is_a_warning_but_what_the_crash_alone_does_is_not(self):
         self.use("caching")
         warning = findings_of(self.run_application(*self.faults(*MOVE)), "warning")["stale-address"]
-        self.assertRegex(warning, "store got another address.* api still tried the old one")
+        self.assertRegex(warning, "store was killed and got another address.* api still tried the old one")
         self.use("correct", setup=f"{APP} call 'POST /order'", check=f"test $({COUNT}) != 0")
         run = self.run_application(*self.faults(*MOVE), status=1)
         self.assertEqual(set(findings_of(run, "violation")), {"check-failed"})
@@ -74,18 +74,18 @@ class Searches(DependencyCase):
         self.assert_finds("linked", "kill", "check failed after store was killed behind a proxy")
 
     def test_an_address_that_is_kept(self):
-        self.assert_finds("caching", "move", "store got another address", "--fail-on", "stale-address")
+        self.assert_finds("caching", "move", "store was killed and got another address", "--fail-on", "stale-address")
 
     def test_the_summary_does_not_say_that_the_check_of_a_stale_address_has_passed(self):
         self.use("caching")
         said = self.hunt("--kinds", "move").said
-        self.assertIn("The check failed after store got another address", said)
+        self.assertIn("The check failed after store was killed and got another address", said)
         self.assertNotIn("The check passed", said)
 
     def test_a_service_can_be_spared(self):
-        self.use("linked", store={"command": f"{APP} store", "faults": ["pause"]}, setup_faults=False)
+        self.use("linked", store={"command": f"{APP} store", "faults": ["pause, cut"]}, setup_faults=False)
         said = self.hunt("--kinds", "kill,move", status=2).said
         self.assertIn("The key `faults` has limited what strikes store.", said)
         self.assertIn("had the fault move. The key `faults` of a service excludes it.", said)
         self.use("linked", store={"command": f"{APP} store", "faults": ["sleep"]})
-        self.assertIn('has "sleep", which is not a kind of fault', self.hunt(status=254).said)
+        self.assertIn('has "sleep", which is not a kind of fault. Choose among', self.hunt(status=254).said)

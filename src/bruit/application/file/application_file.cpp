@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
-#include <sstream>
 #include <stdexcept>
 #include <utility>
 
@@ -21,7 +20,6 @@
 #include "bruit/core/duration.h"
 #include "bruit/sandbox/subnet.h"
 #include "bruit/text/typed_text.h"
-#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/nodes/applications/hidden_status.h"
 
 namespace bruit::application {
@@ -148,25 +146,9 @@ class ApplicationParser {
   }
 
   void read_kinds(const toml::key& key, const toml::node& node) {
-    std::vector<std::string> known{"all", "chaos", "clock", "disk", "none"};
-    for (const workbench::FaultKind kind : workbench::hunted_kinds())
-      known.push_back(hunted_name(kind));
-    for (const std::string& entry : values_.list_of(key, node, "[\"kill\", \"race\"]")) {
-      std::istringstream words(ascii_lower(entry));
-      for (std::string word; std::getline(words, word, ',');) {
-        word = std::string(trim(word));
-        if (const auto kind = workbench::find_fault_kind(word)) word = hunted_name(*kind);
-        if (!std::ranges::contains(known, word)) {
-          refuse_entry(key, fmt::format("has \"{}\", which is not a kind of fault. Choose among {}",
-                                        workbench::excerpt(word), fmt::join(known, ", ")));
-        }
-        application_.kinds.push_back(word);
-      }
-    }
+    application_.kinds =
+        values_.kind_names_of(key, node, {"all", "chaos", "clock", "disk", "none"});
     if (application_.kinds.empty()) application_.kinds = {"none"};
-    if (application_.kinds.size() > 1 && std::ranges::contains(application_.kinds, "none")) {
-      refuse_entry(key, "has \"none\" beside other kinds. Remove it");
-    }
   }
 
   // The timeouts take a bare number for seconds, which nobody would mean here.

@@ -41,23 +41,14 @@ void read_conditions(const toml::table& conditions, workbench::ServiceHost& host
   }
 }
 
-// The names are those of --kinds.
-std::vector<workbench::FaultKind> kinds_of_faults(const toml::key& key,
-                                                  const std::vector<std::string>& words) {
+// `all` is not among its groups, because that omits the faults of applications.
+std::vector<workbench::FaultKind> kinds_of_faults(const TextValues& values, const toml::key& key,
+                                                  const toml::node& node) {
   std::vector<workbench::FaultKind> kinds;
-  for (const std::string& word : words) {
-    std::vector<workbench::FaultKind> named = workbench::hunted_kinds_in_set(ascii_lower(word));
-    if (const auto kind = workbench::find_fault_kind(word).and_then(workbench::hunted_as);
-        kind && named.empty()) {
-      named = {*kind};
-    }
-    if (named.empty() || ascii_lower(word) == "all") {
-      refuse_entry(key,
-                   fmt::format("has \"{}\", which is not a kind of fault. Write it as in faults = "
-                               "[\"cut\", \"pause\"], or faults = [] for none. Without the key, "
-                               "a service gets all kinds",
-                               excerpt(word)));
-    }
+  for (const std::string& name :
+       values.kind_names_of(key, node, {"chaos", "clock", "disk", "none"})) {
+    std::vector<workbench::FaultKind> named = workbench::hunted_kinds_in_set(name);
+    if (const auto kind = workbench::find_fault_kind(name); kind && named.empty()) named = {*kind};
     kinds.append_range(named);
   }
   return kinds;
@@ -157,7 +148,7 @@ void ServiceReader::read_field(const toml::key& key, const toml::node& node,
   } else if (key == "volatile") {
     host.is_volatile = truth_of(key, node);
   } else if (key == "faults") {
-    host.faults = kinds_of_faults(key, values_.list_of(key, node, "[\"cut\", \"pause\"]"));
+    host.faults = kinds_of_faults(values_, key, node);
   } else if (is_key_of_start(key)) {
     read_start(key, node, host);
   } else if (key == "environment") {

@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <sstream>
 #include <stdexcept>
+#include <utility>
 
 #include "bruit/application/file/application_file.h"
 #include "bruit/application/file/application_values.h"
@@ -19,6 +21,7 @@
 #include "bruit/text/dotted_keys.h"
 #include "bruit/text/suggestion.h"
 #include "bruit/text/typed_text.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 
 namespace bruit::application {
 namespace {
@@ -205,6 +208,30 @@ std::string TextValues::value_of_reference(const toml::key& key, const toml::tab
   }
   if (value.find('\0') < value.size()) refuse_entry(key, "gets a NUL character. Remove it");
   return value;
+}
+
+std::vector<std::string> TextValues::kind_names_of(const toml::key& key, const toml::node& node,
+                                                   std::vector<std::string> groups) const {
+  std::vector<std::string> known = std::move(groups);
+  for (const workbench::FaultKind kind : workbench::hunted_kinds())
+    known.push_back(hunted_name(kind));
+  std::vector<std::string> names;
+  for (const std::string& entry : list_of(key, node, "[\"kill\", \"race\"]")) {
+    std::istringstream words(ascii_lower(entry));
+    for (std::string word; std::getline(words, word, ',');) {
+      word = std::string(trim(word));
+      if (const auto kind = workbench::find_fault_kind(word)) word = hunted_name(*kind);
+      if (!std::ranges::contains(known, word)) {
+        refuse_entry(key, fmt::format("has \"{}\", which is not a kind of fault. Choose among {}",
+                                      workbench::excerpt(word), fmt::join(known, ", ")));
+      }
+      names.push_back(word);
+    }
+  }
+  if (names.size() > 1 && std::ranges::contains(names, "none")) {
+    refuse_entry(key, "has \"none\" beside other kinds. Remove it");
+  }
+  return names;
 }
 
 std::vector<std::string> TextValues::words_of(const toml::key& key, const toml::node& node) const {

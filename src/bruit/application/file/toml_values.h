@@ -43,6 +43,10 @@ class TextValues {
   // A single text or number stands for a list of one.
   std::vector<std::string> list_of(const toml::key& key, const toml::node& node,
                                    std::string_view example) const;
+  // The names of faults as --kinds has them, each of which is a single kind or one of `groups`.
+  // Commas within an entry separate names too.
+  std::vector<std::string> kind_names_of(const toml::key& key, const toml::node& node,
+                                         std::vector<std::string> groups) const;
   // A word of a command in an image: a text, a number or a reference, which may give several.
   std::vector<std::string> words_of(const toml::key& key, const toml::node& node) const;
   // Returns NAME=value. `has_image` holds if each host that gets the variable has an image.
