@@ -113,12 +113,10 @@ bool has_finished_round(const HuntPlan& plan, const HuntProgress& progress) {
 }
 
 std::string_view why_not_planned(const HuntPlan& plan, FaultKind kind) {
-  const auto is_spared = [&](const ServiceHost& host) {
-    return host.faults && !std::ranges::contains(*host.faults, kind);
-  };
-  return plan.application && std::ranges::any_of(plan.application->hosts, is_spared)
-             ? "The key `faults` of a service excludes it"
-             : "The load has no moment for it";
+  for (std::uint32_t host = 0; plan.application && host < plan.application->hosts.size(); ++host) {
+    if (!plan.allows(kind, host)) return "The key `faults` of a service excludes it";
+  }
+  return "The load has no moment for it";
 }
 
 // The summary says that the load has no request to copy or to refuse, or no service to move.

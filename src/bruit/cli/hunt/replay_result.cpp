@@ -65,10 +65,12 @@ bool has_same_run(const ReplayResult& result) {
 // The --tests with which a replay that has found nothing could decide.
 std::uint64_t deciding_tests(const ReplayResult& result, const ReplayResult::Search& search) {
   constexpr std::uint64_t growth = 2;
-  return std::max(workbench::search_tests_needed(result.finding, result.tests),
-                  search.doubt.empty()
-                      ? 0
-                      : std::max(growth * search.tests, workbench::usual_replay_search_tests));
+  constexpr std::uint64_t short_search_tests = 10;
+  const std::uint64_t needed = workbench::search_tests_needed(result.finding, result.tests);
+  if (search.doubt.empty()) return needed;
+  if (search.tests < short_search_tests && !search.needs_several_kinds)
+    return std::max(needed, short_search_tests);
+  return std::max({needed, growth * search.tests, workbench::usual_replay_search_tests});
 }
 
 struct ReplayHeadline {

@@ -27,7 +27,8 @@ struct ReplayResult {
   };
   // Step 4.
   struct Search {
-    std::uint64_t tests = 0;  // that it was given
+    std::uint64_t tests = 0;           // that it was given
+    bool needs_several_kinds = false;  // It is conclusive only if it has tried each named kind.
     workbench::SearchSummary summary{};
     std::string doubt{};  // why it is inconclusive
     // The check is blind, or the tests share files. More tests cannot remove that doubt.

@@ -17,8 +17,10 @@ const HideOutage* hidden_outage_of(const ApplicationFindings& verdict) {
 }
 
 std::string remedy_if_volatile(const std::string& service) {
-  return fmt::format("If {} may forget that, add volatile = true to its table in bruit.toml.",
-                     service);
+  return fmt::format(
+      "If {} may forget that, add volatile = true to its table in bruit.toml, which spares it the "
+      "faults `between` and `quiet-power-cut`.",
+      service);
 }
 
 // A search shows one line for all findings of a kind that have the same message.

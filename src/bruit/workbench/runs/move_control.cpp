@@ -37,9 +37,10 @@ void run_move_control(const TestOptions& options, ApplicationRecord& record,
   for (TimedFault& timed : scenario.faults) {
     if (auto* const kill = std::get_if<Kill>(&timed.fault)) kill->moves = false;
   }
+  if (scenario == *options.faults.scenario) return;
   std::set<std::string_view> kinds = possible_failures_in(record);
   if (record.unanswered.empty()) kinds.erase(finding_kinds::unanswered_request);
-  if (scenario == *options.faults.scenario || kinds.empty()) return;
+  if (kinds.empty()) return;
   TestOptions control = options;
   control.faults.scenario = std::make_shared<const Scenario>(std::move(scenario));
   const ControlResult result =
