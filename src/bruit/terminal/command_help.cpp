@@ -83,25 +83,30 @@ std::vector<const CLI::Option*> visible_options(const CLI::App& command) {
   return options;
 }
 
-// The sections are: arguments, common flags, one for each topic, other flags.
+// The sections are: arguments, common flags, those of the command's own topic, one for each topic,
+// other flags.
+constexpr std::size_t first_topic_section = 3;
+
 struct FlagPlace {
   std::size_t section = 0;
   std::size_t order = 0;
 };
 
-FlagPlace place_of(const CLI::Option& option, std::string_view common_flags,
+FlagPlace place_of(const CLI::Option& option, const CommandGuide& own,
                    const std::vector<NamedFlags>& topics) {
   if (option.get_positional()) return {.section = 0};
   const std::string name = option.get_name();
-  if (common_flags.empty()) return {.section = 1, .order = name == "--help" ? 1U : 0U};
-  if (const std::size_t at = position_in(common_flags, name); at != std::string::npos) {
-    return {.section = 1, .order = at};
+  if (own.common_flags.empty()) return {.section = 1, .order = name == "--help" ? 1U : 0U};
+  const bool is_own = is_listed(name, own.own_topic_flags);
+  if (const std::size_t at = position_in(own.common_flags, name); at != std::string::npos) {
+    return {.section = is_own ? 2U : 1U, .order = at};
   }
   for (std::size_t topic = 0; topic < topics.size(); ++topic) {
     const std::size_t at = position_in(topics[topic].flags, name);
-    if (at != std::string::npos) return {.section = 2 + topic, .order = at};
+    if (is_own ? topics[topic].name == own.own_topic : at != std::string::npos)
+      return {.section = first_topic_section + topic, .order = at};
   }
-  return {.section = 2 + topics.size()};
+  return {.section = first_topic_section + topics.size()};
 }
 
 }  // namespace
@@ -116,7 +121,8 @@ std::vector<HelpSection> help_sections(const CLI::App& command, const HelpGuide&
   const CommandGuide own = guide_of(command, guide);
   std::vector<HelpSection> sections{
       {.title = "Arguments", .is_common = true},
-      {.title = own.common_flags.empty() ? "Flags" : "Common flags", .is_common = true}};
+      {.title = own.common_flags.empty() ? "Flags" : "Common flags", .is_common = true},
+      {.title = fmt::format("{}, common flags", own.own_topic), .is_common = true}};
   for (const NamedFlags& topic : guide.topics) {
     const bool is_abridged = topic.name == own.abridged_topic;
     sections.push_back(
@@ -127,7 +133,7 @@ std::vector<HelpSection> help_sections(const CLI::App& command, const HelpGuide&
   sections.push_back({.title = "Other flags"});
   std::vector<std::multimap<std::size_t, const CLI::Option*>> placed(sections.size());
   for (const CLI::Option* option : visible_options(command)) {
-    const FlagPlace place = place_of(*option, own.common_flags, guide.topics);
+    const FlagPlace place = place_of(*option, own, guide.topics);
     placed[place.section].emplace(place.order, option);
   }
   for (std::size_t i = 0; i < sections.size(); ++i) {

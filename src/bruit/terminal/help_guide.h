@@ -15,6 +15,10 @@ struct CommandGuide {
   // The title of a topic whose flags the command only names, and the command that describes them.
   std::string_view abridged_topic{};
   std::string_view described_by{};
+  // A topic that has these flags in this command, whichever they have elsewhere. The common ones
+  // among them get a common section of their own.
+  std::string_view own_topic{};
+  std::string_view own_topic_flags{};
 };
 
 struct NamedFlags {

@@ -99,5 +99,14 @@ TEST(Help, ShortFormHasExamplesAndOnlyTheCommonFlags) {
   EXPECT_THAT(run_bruit({"test", "--help"}).out, HasSubstr("--ssh-private-key"));
 }
 
+TEST(Help, ThatOfHuntHasTheFlagsOfNodesApartFromThoseOfApplications) {
+  EXPECT_THAT(run_bruit({"hunt", "-h"}).out,
+              HasSubstr("\nNodes and servers, common flags:\n  --bin "));
+  const std::string help = run_bruit({"hunt", "--help"}).out;
+  const std::size_t nodes = help.find("\nNodes and servers:\n");
+  EXPECT_LT(help.find("\n  --fail-on "), nodes);
+  EXPECT_GT(help.find("\n  --real-time "), nodes);
+}
+
 }  // namespace
 }  // namespace bruit::cli::help_formatter_test

@@ -7,6 +7,7 @@ namespace bruit::cli {
 namespace {
 
 constexpr std::string_view strategies_topic = "Built-in strategies";
+constexpr std::string_view nodes_topic = "Nodes and servers";
 
 // With its examples and common flags, the -h of each command must fit into 24 lines.
 std::vector<terminal::CommandGuide> command_guides() {
@@ -53,7 +54,9 @@ std::vector<terminal::CommandGuide> command_guides() {
        "bruit hunt --challenge 3c --bin ./node.py\n"
        "# Search for ten minutes, with chosen faults\n"
        "bruit hunt -w lin-kv --bin ./node --for 10min --kinds cut,pause\n",
-       strategies_topic, "bruit sim"},
+       strategies_topic, "bruit sim", nodes_topic,
+       "--bin --server --challenge --workload --consistency-models --complete --no-complete "
+       "--skip-waiting --real-time --shared-files"},
       {"bruit hunt merge", "",
        "# Merge the results that eight shards wrote\n"
        "bruit hunt merge parts/hunt-*-of-8.json\n"
@@ -157,7 +160,7 @@ std::vector<terminal::NamedFlags> flag_topics() {
       {"Network",
        "--latency --latency-dist --latency-matrix --latency-replay --regions --region-latency "
        "--capacity --network --subnet"},
-      {"Nodes and servers",
+      {nodes_topic,
        "--bin --server --sockets --challenge --node-count --exact-node-count --node --nodes "
        "--nodes-file --topology --start-spread --remove-after --random-options --keys"},
       {"Load of nodes and servers",
