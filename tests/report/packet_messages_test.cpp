@@ -44,6 +44,24 @@ TEST(PacketMessages, ShowOnlyTheSizeOfEncryptedBytes) {
             "[18 binary bytes]");
 }
 
+TEST(PacketMessages, HaveTypesThatTellRequestsAndStatementsApart) {
+  const auto type_of = [](const char* label, bool is_http) {
+    RunRecord record;
+    record.nodes = {"api", "db"};
+    const std::vector<PacketRecord> packets{
+        {.to = 1, .label = label, .statement = is_http ? 0U : 1U, .begins_http_request = is_http}};
+    replace_messages_by_packets(packets, {}, record);
+    return record.types.at(0).name;
+  };
+  EXPECT_EQ(type_of("POST /api/orders", true), "POST api orders");
+  EXPECT_EQ(type_of("POST /api/v1/users/17/tokens", true), "POST users tokens");
+  EXPECT_EQ(type_of("GET /", true), "GET");
+  EXPECT_EQ(type_of("insert into orders(id) values (?)", false), "insert into orders");
+  EXPECT_EQ(type_of(R"(SELECT id FROM "public"."Users" WHERE)", false), "SELECT FROM Users");
+  EXPECT_EQ(type_of("UPDATE `seats` SET owner = ?", false), "UPDATE seats");
+  EXPECT_EQ(type_of("BEGIN", false), "BEGIN");
+}
+
 TEST(PacketMessages, LastFromTheirSendingToTheirArrival) {
   using std::chrono::milliseconds;
   RunRecord record;

@@ -1,12 +1,15 @@
 #include "bruit/report/messages/packet_messages.h"
 
 #include <algorithm>
+#include <cctype>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
+#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,6 +17,7 @@
 #include "bruit/basics/sort_by.h"
 #include "bruit/report/fault_bands.h"
 #include "bruit/report/messages/handshakes.h"
+#include "bruit/text/typed_text.h"
 
 namespace bruit::workbench::report {
 namespace {
@@ -25,6 +29,49 @@ bool is_continued_by(const PacketRecord& first, const PacketRecord& next) {
   return first.kind == PacketKind::data && next.kind == PacketKind::data &&
          first.from == next.from && first.is_lost == next.is_lost &&
          next.at - first.at <= std::chrono::milliseconds(1);
+}
+
+// The method, and the last two words of the path that have no digit. Its first words are mostly the
+// same in all requests, as in "/api/v1/".
+std::string type_of_request(std::string label) {
+  constexpr std::size_t path_words_max = 2;
+  std::ranges::replace_if(
+      label, [](unsigned char each) { return std::isalnum(each) == 0; }, ' ');
+  std::istringstream text(label);
+  std::string type;
+  text >> type;
+  std::vector<std::string> words;
+  for (std::string word; text >> word;) {
+    if (word.size() > 1 && !std::ranges::any_of(word, [](char each) { return each <= '9'; }))
+      words.push_back(word);
+  }
+  for (const std::string& word : std::span(words).last(std::min(words.size(), path_words_max))) {
+    type += " " + word;
+  }
+  return type;
+}
+
+// The verb and the first table, as in "insert into orders". Nothing if the label shows no table.
+std::optional<std::string> type_of_statement(const std::string& label) {
+  std::istringstream text(label.substr(0, label.find(';')));
+  std::string verb;
+  text >> verb;
+  std::string before = verb;
+  for (std::string word; text >> word; before = word) {
+    const std::string keyword = ascii_lower(before);
+    if (keyword != "into" && keyword != "from" && keyword != "update") continue;
+    std::string table = word.substr(0, word.find_first_of("(),"));
+    std::erase_if(table, [](char each) { return each == '"' || each == '`'; });
+    table.erase(0, table.rfind('.') + 1);  // its schema
+    if (!table.empty()) return (before == verb ? verb : verb + " " + before) + " " + table;
+  }
+  return std::nullopt;
+}
+
+std::string type_of_label(const PacketRecord& packet) {
+  if (packet.begins_http_request) return type_of_request(packet.label);
+  return (packet.statement != 0 ? type_of_statement(packet.label) : std::nullopt)
+      .value_or(packet.label_words());
 }
 
 struct PacketMessage {
@@ -45,7 +92,7 @@ class Conversations {
         if (!packet.is_lost) set_state(packet, packet.is_reply ? State::open : State::asked);
         if (!packet.label.empty()) {
           labelled_.insert(packet.connection);
-          return PacketMessage{packet.label_words(), packet.label};
+          return PacketMessage{type_of_label(packet), packet.label};
         }
         // In a known protocol, its words are the content of an earlier message.
         if (labelled_.contains(packet.connection)) return PacketMessage{"body", packet.content()};
