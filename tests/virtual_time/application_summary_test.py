@@ -179,6 +179,9 @@ class Checks(SummaryCase):
         for text in (hunt.said, hunt.results["late_check"], (self.directory / "junit.xml").read_text(),
                      self.merge(status=1).said, self.bruit("replay", hunt.results["finding"], status=1).said):
             self.assertRegex(text, "The check passes later.*recovery-timeout = .*8min")
+        self.assertRegex(hunt.said, "(?s)\nReport: .*The check passes later", "the finding precedes the wait")
+        kept = Path(hunt.results["finding"]).parent
+        self.assertEqual([each for each in kept.iterdir() if each.is_dir()], [Path(hunt.results["run"]).parents[1]])
         self.write(services, recovery_timeout="8min", **steps)
         self.hunt(*SHORT)
 
@@ -245,6 +248,7 @@ class Identity(SummaryCase):
                 (self.directory / "store.sh").write_text(text)
                 replay = self.bruit("replay", finding, "--tests", tests, status=status)
                 self.assertIn("has changed in store.sh", replay.said)
+                self.assertEqual("With --tests 10," in replay.said, (text, tests) == (fixed, 1))
 
 
 class LargeProjects(ApplicationCase):

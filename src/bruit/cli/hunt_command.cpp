@@ -5,6 +5,7 @@
 #include <CLI/App.hpp>
 #include <boost/json/serialize.hpp>
 #include <chrono>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <string>
@@ -25,6 +26,7 @@
 #include "bruit/cli/output/junit.h"
 #include "bruit/cli/output/output_file.h"
 #include "bruit/cli/output/search/hunt_report.h"
+#include "bruit/cli/output/verdict_text.h"
 #include "bruit/terminal/screen.h"
 
 namespace bruit::cli {
@@ -61,7 +63,7 @@ struct HuntCommand {
     if (const auto& date = setup.date()) workbench::say("date {}\n", workbench::format_date(*date));
     setup.print_notes(plan, obstacle);
     const auto began = std::chrono::steady_clock::now();
-    const HuntResult result = setup.search(plan, *running);
+    HuntResult result = setup.search(plan, *running);
     std::optional<workbench::SavedFinding> finding;
     if (result.find) finding = setup.finding_of(*result.find, plan, result.progress);
     const HuntConclusion conclusion{.result = result,
@@ -79,6 +81,7 @@ struct HuntCommand {
       return others.text;
     });
     std::fflush(out);
+    if (result.find) report_late_check(*result.find, *running, folder.path(), out);
     boost::json::object json = hunt_json(result, plan);
     json["other_findings"] = others.json;
     if (finding) json["finding"] = (folder.path() / finding_file_name).string();
@@ -94,6 +97,15 @@ struct HuntCommand {
   }
 
  private:
+  // The wait can take longer than the search, so it follows the finding.
+  void report_late_check(workbench::HuntFind& find, workbench::TestJobs& running,
+                         const std::filesystem::path& folder, std::FILE* out) const {
+    setup.await_late_check(find, running);
+    discard_later_runs(folder, find.outcome.folder);
+    if (!find.late_check.empty()) print_fitted(out, find.late_check + "\n");
+    std::fflush(out);
+  }
+
   JunitCase junit_case_of(const HuntConclusion& hunt, double seconds) const {
     JunitCase test{
         .name = fmt::format("{} of {}", to_string(hunt.plan.workload), setup.subject_name()),

@@ -262,6 +262,14 @@ std::optional<Trial> Controls::examine(Trial& trial) {
   return faultless;
 }
 
+void Controls::describe(const HuntCase& test, TestOutcome& outcome) const {
+  const LineKinds* const usual = usual_lines_ ? &*usual_lines_ : nullptr;
+  std::vector<QuotedLine>& log = outcome.record.verdict.story.log;
+  trials_.routine_lines().remove_from(log, test);
+  outcome.why = describe_failure(outcome, test, usual);
+  outcome.log = describe_log(log, usual);
+}
+
 bool Controls::has_confirmed(const FailureKeys& failures) const {
   return std::ranges::includes(confirmed_, failures);
 }

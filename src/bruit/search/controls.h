@@ -20,8 +20,9 @@ class Controls {
 
   // Whether a control has had a verdict, and has not shown these failures.
   bool has_confirmed(const FailureKeys& failures) const;
-  // What the services have logged in the first control; null before that.
-  const LineKinds* usual_lines() const { return usual_lines_ ? &*usual_lines_ : nullptr; }
+  // Sets the `why` and the `log` of a failure. They omit what the services also log without faults,
+  // and in passing tests with such faults.
+  void describe(const HuntCase& test, TestOutcome& outcome) const;
 
  private:
   // Null if the control has no verdict. The pointer is valid until the next call.
@@ -41,8 +42,8 @@ class Controls {
   Trials& trials_;
   std::vector<Trial> known_;  // the latest controls
   FailureKeys confirmed_;
-  std::optional<LineKinds> usual_lines_;
-  bool lacks_verdict_ = false;  // in a control of the current trial
+  std::optional<LineKinds> usual_lines_;  // of the first control without faults
+  bool lacks_verdict_ = false;            // in a control of the current trial
 };
 
 }  // namespace bruit::workbench

@@ -9,7 +9,6 @@
 #include "bruit/search/search.h"
 #include "bruit/search/shrinker.h"
 #include "bruit/search/smaller_cases.h"
-#include "bruit/search/subjects/application_subject.h"
 #include "bruit/search/trials.h"
 
 namespace bruit::workbench {
@@ -30,10 +29,7 @@ class Hunt {
       const FailureKeys failures = found->outcome.failures;
       if (std::optional<HuntFind> find = examine(*std::move(found))) {
         find->has_control = search_.controls().has_confirmed(failures);
-        find->outcome.why = describe(find->outcome, find->test);
-        find->outcome.log =
-            describe_log(find->outcome.record.verdict.story.log, search_.controls().usual_lines());
-        find->late_check = wait_for_check(trials_, find->test, find->outcome);
+        search_.controls().describe(find->test, find->outcome);
         // The smallest test may only read what the others wrote.
         const std::set<std::string>& shared = trials_.shared_files();
         find->outcome.record.repeatability.shared_files.assign(shared.begin(), shared.end());
@@ -49,10 +45,6 @@ class Hunt {
   }
 
  private:
-  std::string describe(const TestOutcome& outcome, const HuntCase& test) const {
-    return describe_failure(outcome, test, search_.controls().usual_lines());
-  }
-
   std::vector<HuntFind> finds_other_than(FailureKeys known) const {
     std::vector<HuntFind> finds;
     for (const FailedTest& failure : search_.distinct_failures()) {
@@ -63,7 +55,7 @@ class Hunt {
                        .outcome = failure.outcome,
                        .found_after = failure.found_after,
                        .original = original_of(failure)});
-      finds.back().outcome.why = describe(failure.outcome, failure.test);
+      search_.controls().describe(failure.test, finds.back().outcome);
     }
     return finds;
   }

@@ -215,7 +215,7 @@ struct HuntFind {
   // The test before it was shrunk, and with how many other seeds it fails (other_seeds.h).
   HuntCase original{};
   std::uint32_t original_fails = 0;
-  std::string late_check{};  // as wait_for_check() gives it
+  std::string late_check{};  // The caller of hunt() sets it, with wait_for_check().
   bool has_control = false;  // as Controls::has_confirmed()
 };
 

@@ -17,6 +17,8 @@ namespace bruit::workbench {
 
 // In the directory of a search, it has the schedule of the test that the search keeps.
 inline constexpr std::string_view schedule_file_name = "schedule.txt";
+// The directory beside it with what `prepare` has made. The jobs delete it when they end.
+inline constexpr std::string_view prepared_files_name = "prepared";
 
 class TestJobs {
  public:

@@ -70,7 +70,7 @@ void Trials::note_files(const TestRecord& record) {
 void Trials::note_usual(const Trial& trial) {
   const TestRecord& record = trial.outcome.record;
   if (is_pilot(trial.test.stage)) policy_.usual_rates = record.seen.application.rates;
-  if (!trial.test.scenario.faults.empty()) return;
+  if (!trial.test.scenario.faults.empty()) return routine_lines_.add(trial.test, trial.outcome);
   for (const Verdict::Finding& finding : record.verdict.findings) {
     if (finding.kind == finding_kinds::server_error) policy_.usual_errors.insert(key_of(finding));
   }

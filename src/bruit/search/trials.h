@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "bruit/search/hunt.h"
+#include "bruit/search/routine_lines.h"
 #include "bruit/search/test_jobs.h"
 
 namespace bruit::workbench {
@@ -53,6 +54,8 @@ class Trials {
   HuntProgress& progress() { return progress_; }
   // The files that the nodes of any test so far have shared with other tests.
   const std::set<std::string>& shared_files() const { return shared_files_; }
+  // Of the tests that next() has returned.
+  const RoutineLines& routine_lines() const { return routine_lines_; }
 
   void start(Trial trial);
   // Returns the next outcome, or nothing if it does not come within a moment.
@@ -116,6 +119,7 @@ class Trials {
   bool trusts_warm_starts_ = true;
   std::set<FailureKeys> cold_failures_;
   std::set<std::string> shared_files_;
+  RoutineLines routine_lines_;
 };
 
 }  // namespace bruit::workbench

@@ -305,6 +305,18 @@ TEST(ServiceExits, ALongRecoveryDoesNotHideTheErrorOfAClient) {
                     Not(ContainsRegex("nextWrite.*nextWrite"))));
 }
 
+TEST(ServiceExits, AQuotedLineIsMarkedIfLaterOnesLikeItAreDropped) {
+  Judged test{.faults = db_crashes};
+  test.log = {{2s, api, "lost order 1f3"},
+              {2s, api, "no socket"},
+              {3s, api, "lost order 27a"},
+              {3s, api, "lost order 9"}};
+  test.fail_check("lost");
+  EXPECT_THAT(
+      test.violations()["check-failed"],
+      ContainsRegex("order 1f3  .repeated later.\n[^\n]*no socket\n[^\n]*order 27a\nThe check"));
+}
+
 TEST(ApplicationStorms, OneIsAWarningThatCanFailATestAndEndItsOutage) {
   Judged test{.faults = db_crashes};
   test.record.rates = {{api, db, false, 100, Time(1s)}, {db, api, true, 500}};

@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <random>
 #include <thread>
 #include <utility>
@@ -31,6 +32,7 @@
 #include "bruit/search/jobs/process_jobs.h"
 #include "bruit/search/jobs/strategy_jobs.h"
 #include "bruit/search/planning/planning.h"
+#include "bruit/search/subjects/application_subject.h"
 #include "bruit/terminal/flags/idle_flag.h"
 #include "bruit/terminal/flags/number_check.h"
 #include "bruit/terminal/screen.h"
@@ -414,7 +416,7 @@ workbench::HuntPlan HuntSetup::make_plan() {
 }
 
 HuntResult HuntSetup::search(const workbench::HuntPlan& plan, workbench::TestJobs& running,
-                             std::string_view label) const {
+                             std::string_view label) {
   const auto& interrupted = heed_interrupts();
   HuntProgress progress;  // only what the limits read, and what was announced
   workbench::HuntLimits limits = bounds_.limits(request_.sandbox.has_server(), progress);
@@ -422,6 +424,7 @@ HuntResult HuntSetup::search(const workbench::HuntPlan& plan, workbench::TestJob
   limits.keep_going = keep_going_;
   limits.policy = policy();
   limits.counts_other_seeds = true;
+  deadline_ = limits.deadline;
   StatusLine line(std::chrono::milliseconds(200), StatusLine::First::after_an_interval);
   const auto began = steady_clock::now();
   SearchPace pace(std::min(jobs_, std::max(1U, std::thread::hardware_concurrency())));
@@ -440,6 +443,21 @@ HuntResult HuntSetup::search(const workbench::HuntPlan& plan, workbench::TestJob
       text += describe_pace_of_round(now, limits.ends_after_round, pace.seconds_per_test());
     line.show(text + describe_activity(now, request_.application != nullptr));
   });
+}
+
+void HuntSetup::await_late_check(workbench::HuntFind& find, workbench::TestJobs& running) const {
+  workbench::HuntLimits limits;
+  limits.stop = [&interrupted = heed_interrupts()] { return interrupted.load(); };
+  limits.deadline = deadline_;
+  StatusLine line(std::chrono::milliseconds(200), StatusLine::First::after_an_interval);
+  const auto began = steady_clock::now();
+  const std::function<void(const HuntProgress&)> show = [&](const HuntProgress& /*progress*/) {
+    if (!line.due()) return;
+    const std::chrono::duration<double> waited = steady_clock::now() - began;
+    line.show(fmt::format("{:.0f} s, trying whether the check passes later", waited.count()));
+  };
+  workbench::Trials trials(limits, running, show);
+  find.late_check = workbench::wait_for_check(trials, find.test, find.outcome);
 }
 
 std::vector<std::string> words_of_subject(const CLI::App& command, const CLI::App& strategy_flags,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <CLI/App.hpp>
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <memory>
@@ -54,7 +55,9 @@ class HuntSetup {
   // Shows its progress in a line that begins with `label`. Without one, it also prints a failure as
   // soon as it has found it.
   workbench::HuntResult search(const workbench::HuntPlan& plan, workbench::TestJobs& running,
-                               std::string_view label = {}) const;
+                               std::string_view label = {});
+  // Sets HuntFind::late_check, within the time that the search has left.
+  void await_late_check(workbench::HuntFind& find, workbench::TestJobs& running) const;
 
   HuntFlagsGiven given() const;
   workbench::SearchPolicy policy() const { return {.ignored = ignored_.words}; }
@@ -92,6 +95,7 @@ class HuntSetup {
   Ignored ignored_;
   bool keep_going_ = false;
   bool starts_cold_ = false;
+  std::optional<std::chrono::steady_clock::time_point> deadline_;  // of the latest search
 };
 
 // The words that name what is tested, as they were typed: the flags of a strategy, or --app, or the

@@ -18,12 +18,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Others that failed on the way are larger, or fail less often.
+// Others that failed on the way are larger, or fail less often. A late check needs the prepared
+// files.
 void keep_only(const fs::path& run, const fs::path& folder) {
   std::error_code ignored;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
     const fs::path relative = run.lexically_relative(entry.path());
-    if (relative == ".") continue;
+    if (relative == "." || entry.path().filename() == workbench::prepared_files_name) continue;
     if (relative.empty() || *relative.begin() == "..") {
       fs::remove_all(entry.path(), ignored);
     } else {
@@ -106,6 +107,14 @@ KeptRun keep_finding(const fs::path& folder, const workbench::TestJobs& jobs,
                               kept.replay_command + "\n");
   kept.report = workbench::report::write_report(run);
   return kept;
+}
+
+void discard_later_runs(const fs::path& folder, const fs::path& run) {
+  std::error_code ignored;
+  const fs::path kept = folder / *run.lexically_relative(folder).begin();
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
+    if (entry.is_directory(ignored) && entry.path() != kept) fs::remove_all(entry.path(), ignored);
+  }
 }
 
 std::string keep_test(const fs::path& folder, const workbench::TestJobs& jobs,

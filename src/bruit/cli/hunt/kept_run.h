@@ -33,6 +33,8 @@ KeptRun keep_run(const std::filesystem::path& folder, const workbench::TestJobs&
 KeptRun keep_finding(const std::filesystem::path& folder, const workbench::TestJobs& jobs,
                      const workbench::HuntCase& test, const std::filesystem::path& run,
                      const workbench::SavedFinding& finding, std::span<const std::string> subject);
+// Deletes the runs that have followed keep_finding(), and leaves the files of the findings.
+void discard_later_runs(const std::filesystem::path& folder, const std::filesystem::path& run);
 // Deletes all runs in `folder`, and writes the schedule of `test`. Returns its `bruit test`
 // command.
 std::string keep_test(const std::filesystem::path& folder, const workbench::TestJobs& jobs,

@@ -64,10 +64,7 @@ class Replay {
       strike_target();
     }
     if (auto& failure = result_.failure) {
-      failure->outcome.why =
-          describe_failure(failure->outcome, failure->test, controls_.usual_lines());
-      failure->outcome.log =
-          describe_log(failure->outcome.record.verdict.story.log, controls_.usual_lines());
+      controls_.describe(failure->test, failure->outcome);
       failure->late_check = wait_for_check(trials_, failure->test, failure->outcome);
     }
     return std::move(result_);

@@ -29,8 +29,6 @@ constexpr std::chrono::milliseconds look_interval{3};
 // Of a small test. Guess: three nodes in Python start in that time.
 constexpr std::chrono::milliseconds usual_computing{100};
 
-constexpr std::string_view prepared_files_name = "prepared";
-
 // Reads what a pipe holds now, because its writer stands still if it fills up. Returns whether the
 // pipe is still open.
 bool drain(int pipe, std::string& into) {

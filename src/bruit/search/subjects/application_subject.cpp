@@ -227,6 +227,7 @@ std::string wait_for_check(Trials& trials, const HuntCase& test, const TestOutco
   if (!outcome.has_failure_of_kind(finding_kinds::check_failed) || test.nodes == 1) return text;
   HuntCase patient = test;
   patient.application.waits_for_check = true;
+  patient.is_cold = true;  // It will fail, and a failure with warm starts runs twice.
   trials.begin(HuntProgress::Phase::count);
   run_in_order(trials, {&patient, 1}, [&](const Trial& trial) {
     text = trial.outcome.text_of(finding_kinds::late_check);

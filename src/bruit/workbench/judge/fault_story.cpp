@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <chrono>
 #include <numeric>
+#include <ranges>
 #include <set>
 #include <span>
 #include <utility>
@@ -126,6 +128,26 @@ std::string_view describe_proxy(const Fault& fault) {
          "proxy without a backend does.";
 }
 
+bool marks_repetitions(const QuotedLine& line) { return line.time.empty() && !line.host.empty(); }
+
+bool is_story_full(const std::vector<QuotedLine>& lines) {
+  const auto marks = static_cast<std::size_t>(std::ranges::count_if(lines, marks_repetitions));
+  return lines.size() - marks >= story_lines_max;
+}
+
+// Notes that a line like one of `lines` was dropped. Numbers and identifiers may differ.
+void mark_repetition(std::vector<QuotedLine>& lines, const std::string& host,
+                     const std::string& text) {
+  const auto is_fixed = [](unsigned char letter) { return std::isxdigit(letter) == 0; };
+  const auto like = std::ranges::find_if(lines, [&](const QuotedLine& each) {
+    return each.host == host && !each.time.empty() &&
+           std::ranges::equal(std::views::filter(each.text, is_fixed),
+                              std::views::filter(text, is_fixed));
+  });
+  if (like == lines.end() || (like + 1 != lines.end() && marks_repetitions(like[1]))) return;
+  lines.insert(like + 1, {.host = host});
+}
+
 }  // namespace
 
 FaultStory::FaultStory(const TestOptions& options)
@@ -146,7 +168,7 @@ void FaultStory::on_fault(const Fault& fault, Time now) {
   if (is_one_of<SyncDisks, RunLoad>(fault)) return;
   if (const auto* const restart = std::get_if<Restart>(&fault)) begin_run_of(restart->node);
   if (!note_undone_step(fault, now)) stretches_.on_fault(fault, now);
-  if (kept_lines_.size() >= story_lines_max || is_one_of<HideOutage>(fault)) return;
+  if (is_story_full(kept_lines_) || is_one_of<HideOutage>(fault)) return;
   if (std::exchange(has_gap_, false) && !kept_lines_.empty()) kept_lines_.emplace_back();
   std::ranges::move(recent_lines_, std::back_inserter(kept_lines_));
   recent_lines_.clear();
@@ -159,7 +181,7 @@ void FaultStory::on_fault(const Fault& fault, Time now) {
 // The engine tells of a fault after it has taken effect, so bruit's own notes would precede it.
 void FaultStory::on_log_line(std::uint32_t node, LogOrigin origin, std::string_view line,
                              Time now) {
-  if (kept_lines_.size() >= story_lines_max) return;
+  if (is_story_full(kept_lines_)) return;
   if (node == step_host) {
     if (lines_wanted_ > 0 && origin.note == LogNote::check_begins &&
         !std::exchange(has_check_, true))
@@ -172,7 +194,10 @@ void FaultStory::on_log_line(std::uint32_t node, LogOrigin origin, std::string_v
   using Novelty = LineKinds::Novelty;
   const Novelty novelty = kinds_.add(options_.load.nodes[node], line, {runs_[node], !load_began_});
   if (is_end) begin_run_of(node);
-  if (kept_lines_.empty() ? !load_began_ : novelty == Novelty::known && !is_end) return;
+  if (kept_lines_.empty() && !load_began_) return;
+  if (!kept_lines_.empty() && novelty == Novelty::known && !is_end) {
+    return mark_repetition(kept_lines_, options_.load.nodes[node], shown_log_text(line));
+  }
   QuotedLine text = timed(options_.load.nodes[node], line, now);
   text.is_again = novelty == Novelty::again && !kept_lines_.empty();
   if (text.is_again && ++lines_again_ > lines_again_max) return;
@@ -225,7 +250,7 @@ std::string FaultStory::describe_effect(const Fault& fault) const {
       Match{[&](const Kill& kill) {
               const int signal = options_.environment.application->hosts[kill.node].stop_signal();
               if (kill.is_stop) return host + " was stopped with " + name_of_signal(signal);
-              if (kill.moves) return host + " got another address at a crash";
+              if (kill.moves) return host + " was killed and got another address";
               if (kill.is_behind_proxy) return host + " was killed behind a proxy";
               return host + (kill.cuts_power ? " lost power" : " was killed");
             },
@@ -267,7 +292,9 @@ std::string FaultStory::describe_length(std::size_t stretch) const {
     return is_one_of<SetDisk>(each.fault) ? ", and stayed so" : "";
   }
   const auto length = std::chrono::ceil<std::chrono::milliseconds>(*end - each.from);
-  return ", for " + core::format_duration(length);
+  const auto* const kill = std::get_if<Kill>(&each.fault);
+  return (kill != nullptr && kill->moves ? ", and was down for " : ", for ") +
+         core::format_duration(length);
 }
 
 FaultStory::Entry FaultStory::describe_in_setup(std::size_t stretch) const {

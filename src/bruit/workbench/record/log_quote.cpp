@@ -125,11 +125,16 @@ std::string describe_log(std::span<const QuotedLine> lines, const LineKinds* usu
                           ? "The services logged this, which they do not log without faults:"
                           : "The services logged this around the fault:";
   bool has_service_line = false;
+  bool is_shown = false;  // the latest line
   for (const auto& [time, host, text, is_again] : lines) {
-    if (usual != nullptr && (time.empty() || (!host.empty() && usual->contains(host, text) &&
-                                              !(is_again && usual->is_rare(host, text))))) {
+    if (time.empty() && !host.empty()) {
+      if (is_shown) quote += "  [repeated later]";
       continue;
     }
+    is_shown =
+        usual == nullptr || (!time.empty() && (host.empty() || !usual->contains(host, text) ||
+                                               (is_again && usual->is_rare(host, text))));
+    if (!is_shown) continue;
     has_service_line = has_service_line || !host.empty();
     const bool is_repeated = usual != nullptr && !host.empty() && usual->contains(host, text);
     quote += time.empty()

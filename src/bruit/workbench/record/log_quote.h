@@ -52,7 +52,7 @@ class LineKinds {
 // The sentence that introduces a CommandRun::quote, with that quote.
 std::string describe_output(std::string_view quote);
 
-// A line of the logs around a fault.
+// A line of the logs around a fault. A gap with a host stands for later lines like the one before.
 struct QuotedLine {
   std::string time{};  // as it is shown; empty for a gap
   std::string host{};  // empty for one of bruit's own lines
