@@ -163,11 +163,82 @@ TEST_F(ApplicationHunt, TheFirstPassHasEachKindOnceOnEachService) {
   bool has_repeated = false;
   for (const HuntCase& test : tests) {
     if (test.aims.empty() || test.aims.back().site.service == all_services) continue;
+    const Site& site = test.aims.back().site;
+    if (site.service == step_host_name || (site.place == StrikePlace::packet && !has_repeated))
+      continue;
     const bool is_new = struck.emplace(test.aims.back().kind, test.aims.back().site.service).second;
     EXPECT_FALSE(is_new && has_repeated) << row_of(test.aims.back().kind).name;
     has_repeated = has_repeated || !is_new;
   }
-  EXPECT_EQ(struck.size(), 13);
+  EXPECT_EQ(struck.size(), 12);
+}
+
+// Of the first six tests, which belong to the first pass.
+std::vector<std::string> early_aims_at_packets(std::vector<std::string> aims) {
+  aims.resize(6);
+  std::erase_if(aims, [](const std::string& aim) { return !aim.contains(" packet "); });
+  return aims;
+}
+
+TEST_F(ApplicationHunt, TheFirstPassPausesAServiceBetweenItsReadAndItsWrite) {
+  kinds = {FaultKind::pause};
+  add_read(seen);
+  seen.disks.syncs = {{db, 5ms, 5ms, true, {}, "fsync()", "log"}};  // at the COMMIT
+  EXPECT_THAT(early_aims_at_packets(aims()).front(), "pause packet api db>api OK to INSERT");
+}
+
+TEST_F(ApplicationHunt, TheFirstPassKillsAServiceThatIsHandedWork) {
+  kinds = {FaultKind::kill};
+  add_read(seen);
+  PacketRecord wait = seen.packets.at(1);
+  PacketRecord job = seen.packets.at(4);
+  wait.connection = job.connection = 9;
+  wait.at = wait.sent = -1s;
+  job.words = "JOB";
+  job.sent = seen.packets.at(8).at;  // when the SELECT has arrived on another connection
+  job.at = job.sent + 1500us;
+  seen.packets.insert(seen.packets.begin() + 10, job);
+  seen.packets.insert(seen.packets.begin(), wait);
+  EXPECT_THAT(early_aims_at_packets(aims()).front(), HasSubstr("kill packet api db>api JOB"));
+}
+
+TEST_F(ApplicationHunt, AWriteIsLateBeforeOtherRequests) {
+  kinds = {FaultKind::late};
+  add_read(seen);
+  for (const auto& [at, request] : {std::pair(3ms, "INSERT"), std::pair(5ms, "COMMIT")}) {
+    seen.disks.syncs = {{db, at, at, true, {}, "fsync()", "log"}};
+    EXPECT_EQ(aims().front(), std::string("late segment db api>db ") + request);
+  }
+}
+
+TEST_F(ApplicationHunt, AFaultThatAnotherStandsInForWaitsForTheSecondRound) {
+  const std::vector<std::string> deferred{"pause packet db api>db COMMIT",
+                                          "stop packet db api>db COMMIT",
+                                          "kill send db db>api OK to INSERT"};
+  kinds = {FaultKind::pause, FaultKind::stop};
+  EXPECT_THAT(aims(), testing::IsSupersetOf({deferred[0], deferred[1]}));
+  kinds.append_range(std::vector{FaultKind::kill, FaultKind::partition});
+  seen.disks.syncs = {{db, 5ms, 5ms, true, {}, "fsync()", "log"}};
+  const std::vector<std::string> first = aims();
+  EXPECT_THAT(first, Not(Contains(testing::AnyOfArray(deferred))));
+  EXPECT_THAT(first, Contains("kill send db db>api OK to COMMIT"));
+  limits.ends_after_round = false;
+  limits.tests_max = 3 * tests.size();
+  EXPECT_THAT(aims(), testing::IsSupersetOf(deferred));
+}
+
+TEST_F(ApplicationHunt, AFindingOmitsTheLogLinesOfPassingTestsWithItsKindOfFault) {
+  kinds = {FaultKind::kill, FaultKind::partition};
+  amend = [](const HuntCase& test, TestRecord& record) {
+    std::vector<QuotedLine>& log = record.verdict.story.log;
+    if (has<Kill>(test)) log = {{"1 s", "db", "redo starts at 0/15A8"}, {.host = "db"}};
+    if (has<CutLinks>(test) || kills(test, api))
+      log.append_range(std::vector<QuotedLine>{{"2 s", "api", "no reply"}, {.host = "api"}});
+  };
+  const HuntResult result =
+      search([](const HuntCase& test) { return kills(test, api) ? "lost" : ""; });
+  EXPECT_THAT(result.find.value().outcome.log,
+              testing::EndsWith("faults:\n    2 s  api: no reply  [repeated later]"));
 }
 
 TEST_F(ApplicationHunt, AServiceGetsOnlyTheKindsThatItsFileLists) {
@@ -243,10 +314,12 @@ TEST_F(ApplicationHunt, EachKindOfReplyHasAnOutageAndADelayBeforeOtherPacketsHav
     struck.push_back((is_outage ? "down" : "delay") + aim.substr(aim.rfind(' ')) +
                      (!aim.contains(" to ") ? "" : " reply"));
   }
-  struck.resize(6);
-  EXPECT_THAT(struck, testing::UnorderedElementsAre("down INSERT reply", "delay INSERT reply",
-                                                    "down COMMIT reply", "delay COMMIT reply",
-                                                    "down POST reply", "delay POST reply"));
+  constexpr std::size_t of_first_pass = 2;
+  struck.resize(of_first_pass + 6);
+  EXPECT_THAT(struck, testing::Each(testing::EndsWith(" reply")));
+  EXPECT_THAT(struck,
+              testing::IsSupersetOf({"down INSERT reply", "delay INSERT reply", "down COMMIT reply",
+                                     "delay COMMIT reply", "down POST reply", "delay POST reply"}));
 }
 
 TEST_F(ApplicationHunt, EachGroupOfSegmentsIsLateAndEachCallOfARequestIsHeld) {

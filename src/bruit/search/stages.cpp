@@ -319,12 +319,12 @@ constexpr auto stage_table = std::to_array<StageRow>({
     {SearchStage::races, Awaits::pilots, has_strikes, plan_at<Place::request>, Lane::race},
     {SearchStage::races, Awaits::pilots, has_strikes, plan_rests, Lane::rest},
     {SearchStage::opening, Awaits::pilots, has_faults, plan_rest_of_opening, Lane::opening},
-    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_at<Place::end>, Lane::packets},
-    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_replies, Lane::packets},
+    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_at<Place::end>, Lane::opening},
+    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_replies, Lane::crashes},
     {SearchStage::aimed, Awaits::pilots, has_strikes, plan_packets, Lane::packets},
     {SearchStage::aimed, Awaits::pilots, has_strikes, plan_disk_calls, Lane::disks},
-    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_uniform, Lane::packets},
-    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_requests, Lane::packets},
+    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_uniform, Lane::crashes},
+    {SearchStage::aimed, Awaits::pilots, has_strikes, plan_requests, Lane::crashes},
     {SearchStage::setup, Awaits::pilots, has_strikes, plan_at<Place::setup>, Lane::setup},
     {SearchStage::races, Awaits::pilots, has_strikes, plan_at<Place::pair>, Lane::pair},
     {SearchStage::races, Awaits::pilots, has_strikes, plan_further_pilots, Lane::late},
@@ -341,6 +341,20 @@ constexpr auto stage_table = std::to_array<StageRow>({
     {SearchStage::races, Awaits::nothing, has_strikes, plan_further_late_segments, Lane::last},
 });
 
+// The middle of a load may be idle, so the first pass also has one kill and one pause at a packet.
+// Returns the place of the aim's service among those that its kind strikes there, if it is new.
+std::optional<std::size_t> join_first_pass(SearchState& state, const Aim& aim) {
+  if (aim.site.service == step_host_name) return std::nullopt;
+  const Place place = aim.site.place;
+  const bool is_single =
+      place == Place::packet && (aim.kind == FaultKind::kill || aim.kind == FaultKind::pause);
+  std::set<std::string>& services =
+      state.first_pass[{aim.kind, is_single || place == Place::proxy ? place : Place::middle}];
+  const bool is_new = (services.empty() || (!is_single && aim.site.service != all_services)) &&
+                      services.insert(aim.site.service).second;
+  return is_new ? std::optional(services.size() - 1) : std::nullopt;
+}
+
 // The first pass tries each kind once on each service, and all kinds on one before any on a second.
 // Each row has put its most promising test first. The opening begins the pass, and the vacuous
 // check follows its first faults, which find most bugs.
@@ -352,17 +366,13 @@ std::size_t take_turn_in_lanes(SearchState& state, const StageRow& row, const Hu
   if (row.lane == Lane::first && test.aims.empty())
     return row.stage == SearchStage::blind ? blind_turn : 0;
   if (!test.aims.empty()) {
-    const Aim& aim = test.aims.front();
-    std::set<std::string>& services = state.first_pass[{aim.kind, aim.site.place == Place::proxy}];
-    const bool is_new = (services.empty() || aim.site.service != all_services) &&
-                        services.insert(aim.site.service).second;
+    const std::optional<std::size_t> rank = join_first_pass(state, test.aims.front());
     if (row.lane == Lane::first)
       return state.lane_sizes[row.lane]++ < faults_before_blind_test ? 0 : first_pass_turn;
-    if (is_new) return first_pass_turn + services.size() - 1;
+    if (rank) return first_pass_turn + *rank;
   }
-  // A late segment needs no recovery, and no check that was written for faults. Each kind of packet
-  // has several kinds of fault, so that lane is by far the longest.
-  const std::size_t tests_per_turn = row.lane == Lane::late || row.lane == Lane::packets ? 2 : 1;
+  // A late segment needs no recovery, and no check that was written for faults.
+  const std::size_t tests_per_turn = row.lane == Lane::late ? 2 : 1;
   return lanes_turn + state.lane_sizes[row.lane]++ / tests_per_turn;
 }
 

@@ -32,6 +32,7 @@ enum class StageLane : std::uint8_t {
   burst,
   opening,
   packets,
+  crashes,
   disks,
   setup,
   last
@@ -65,9 +66,9 @@ struct SearchState {
   std::vector<HostLink> closing_links;  // as its test with a plain rest has seen them
   std::vector<HuntCase> struck;         // the tests of this round that have a fault of that pilot
   std::size_t planned = 0;              // tests of this round
-  // The services that each kind of fault strikes in the first pass of this round. A kill behind a
-  // proxy counts as a kind of its own.
-  std::map<std::pair<FaultKind, bool>, std::set<std::string>> first_pass;
+  // The services that each kind of fault strikes in the first pass of this round. A fault behind a
+  // proxy or at a packet counts as a kind of its own.
+  std::map<std::pair<FaultKind, StrikePlace>, std::set<std::string>> first_pass;
   std::map<StageLane, std::size_t> lane_sizes;  // the other tests of this round
 };
 

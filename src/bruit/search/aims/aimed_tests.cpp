@@ -72,6 +72,28 @@ bool is_struck_singly(const Pilot& pilot, FaultKind kind, StrikePlace place,
          kind != FaultKind::kill;
 }
 
+// A kill destroys work that exists only in memory, and a pause lets what was read become stale.
+int promise_for(FaultKind kind, const StrikeMoment& moment) {
+  const bool is_apt = (kind == FaultKind::kill && moment.hands_over_work) ||
+                      (kind == FaultKind::pause && moment.precedes_write);
+  return moment.promise + (is_apt ? 1 : 0);
+}
+
+// Whether another test of the round mostly shows what this kind would at the site. A client cannot
+// tell a server that is paused before its request from a cut link. A stop differs from a kill by
+// what the service does with its work in progress, and it has that while it awaits a reply.
+bool has_stand_in(const HuntPlan& plan, const Pilot& pilot, FaultKind kind,
+                  const SiteMoments& site) {
+  const StrikeMoment& moment = site.second.front();
+  const auto strikes = [&](FaultKind other) {
+    return plan.allows(other) && can_strike(plan, pilot, other, site.first, moment);
+  };
+  if (site.first.place != StrikePlace::packet) return kind == FaultKind::kill && moment.is_implied;
+  if (kind == FaultKind::pause) return !moment.is_reply && strikes(FaultKind::partition);
+  const bool awaits_reply = moment.is_reply && !moment.is_acknowledgement;
+  return kind == FaultKind::stop && !awaits_reply && strikes(FaultKind::kill);
+}
+
 struct StrikeTarget {
   FaultKind kind{};
   const SiteMoments* site = nullptr;
@@ -83,7 +105,8 @@ struct StrikeTarget {
 
 void put_promising_first(std::vector<StrikeTarget>& targets) {
   sort_by(
-      targets, [](const StrikeTarget& target) { return target.moment().promise; }, std::greater());
+      targets, [](const StrikeTarget& target) { return promise_for(target.kind, target.moment()); },
+      std::greater());
 }
 
 // A kill and a stop at one site mostly show the same bug, and so do a pause and a cut. So each site
@@ -206,10 +229,14 @@ std::vector<HuntCase> aim_at_each_site(const SearchSubject& subject, const Pilot
       if (!filter(site.first.place, site.second.front())) continue;
       std::vector<std::size_t> positions = positions_for(subject.plan(), pilot, kind, site);
       if (positions.empty()) continue;
+      if (has_stand_in(subject.plan(), pilot, kind, site) && struck.defer(kind, site.first))
+        continue;
       const auto was_struck = [&](std::size_t each) { return struck.has(kind, site.first, each); };
       if (std::ranges::all_of(positions, was_struck)) struck.forget(kind, site.first);
       std::erase_if(positions, was_struck);
-      const auto promise_of = [&](std::size_t each) { return site.second[each].promise; };
+      const auto promise_of = [&](std::size_t each) {
+        return promise_for(kind, site.second[each]);
+      };
       sort_by(positions, promise_of, std::greater());
       const auto best = std::ranges::count(positions, promise_of(positions.front()), promise_of);
       targets.push_back(

@@ -32,18 +32,23 @@ class StruckMoments {
   bool has(FaultKind kind, const Site& site, std::size_t position) const;
   void add(FaultKind kind, const Site& site, std::size_t position);
   void forget(FaultKind kind, const Site& site) { of_kinds_.erase({kind, site}); }
+  // Returns true only at the first call for the kind and the site, which a later round then
+  // strikes.
+  bool defer(FaultKind kind, const Site& site) { return deferred_.emplace(kind, site).second; }
   // With any kind.
   Count count(const HuntPlan& plan, const Pilot& pilot, StrikePlace place) const;
 
  private:
   std::map<std::pair<FaultKind, Site>, std::set<std::size_t>> of_kinds_;
   std::map<Site, std::set<std::size_t>> of_all_;
+  std::set<std::pair<FaultKind, Site>> deferred_;
 };
 
 // One test for each kind at each site, in a random order. Then follows one for each moment at which
 // that alone may show a bug: one sync among many alike may be the one at which a file holds the
 // only copy of its data. The moments that promise most precede all others. A later round
-// continues with the moments that the earlier ones have left out.
+// continues with the moments that the earlier ones have left out, and adds the kinds for which
+// another one has stood in at a packet.
 std::vector<HuntCase> aim_at_each_site(const SearchSubject& subject, const Pilot& pilot,
                                        SiteFilter filter, StruckMoments& struck, Random& random);
 // A test at a uniform moment of the load, which reaches the intervals between packets. Nothing if

@@ -11,6 +11,7 @@
 
 #include "bruit/basics/sort_by.h"
 #include "bruit/basics/text_shapes.h"
+#include "bruit/search/aims/packet_roles.h"
 
 namespace bruit::workbench {
 namespace {
@@ -160,6 +161,25 @@ std::vector<std::string> group_packets(const std::vector<PacketRecord>& packets,
   return groups;
 }
 
+// The groups of packets that each packet of some other group has as its only reaction.
+std::set<std::string> implied_groups(const std::vector<std::string>& groups,
+                                     const std::vector<PacketRole>& roles) {
+  std::vector<std::string> reactions(groups.size());
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    if (const auto trigger = roles[i].only_reaction_to; trigger && reactions[*trigger].empty())
+      reactions[*trigger] = groups[i];
+  }
+  std::map<std::string, std::set<std::string>> by_trigger;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    if (!groups[i].empty()) by_trigger[groups[i]].insert(reactions[i]);
+  }
+  std::set<std::string> implied;
+  for (const auto& [trigger, all] : by_trigger) {
+    if (all.size() == 1) implied.insert(*all.begin());
+  }
+  return implied;
+}
+
 }  // namespace
 
 std::vector<std::uint32_t> Pilot::hosts_of(std::string_view service) const {
@@ -183,11 +203,17 @@ void add_packet_moments(Pilot& pilot, const Observations& seen,
                         const std::vector<std::string>& names) {
   const std::vector<PacketRecord> packets = with_data(seen.packets);
   const std::vector<std::string> groups = group_packets(packets, names, pilot.load_length);
+  const std::vector<PacketRole> roles = roles_of(packets, seen.disks);
+  const std::set<std::string> implied = implied_groups(groups, roles);
+  std::set<std::string> with_work;               // the groups
+  std::set<std::string> with_write;              // likewise
   std::vector<Duration> previous(names.size());  // by host
   for (std::size_t i = 0; i < groups.size(); ++i) {
     if (groups[i].empty()) continue;
     const PacketRecord& packet = packets[i];
     const Duration at = packet.at - strike_margin;
+    const bool hands_over_work = roles[i].hands_over_work && with_work.insert(groups[i]).second;
+    const bool precedes_write = roles[i].precedes_write && with_write.insert(groups[i]).second;
     const auto add = [&](StrikePlace place, std::uint32_t host, std::uint32_t peer) {
       if (!is_struck(pilot, host)) return;
       pilot.moments[{place, names[host], groups[i], {names[packet.from], names[packet.to]}}]
@@ -197,7 +223,10 @@ void add_packet_moments(Pilot& pilot, const Observations& seen,
                       .since = std::min(previous[host], at),
                       .is_reply = packet.is_reply,
                       .is_acknowledgement = place == StrikePlace::packet && host == packet.from,
-                      .promise = packet.is_reply ? 1 : 0});
+                      .promise = packet.is_reply ? 1 : 0,
+                      .hands_over_work = host == packet.to && hands_over_work,
+                      .precedes_write = host == packet.to && precedes_write,
+                      .is_implied = place == StrikePlace::send && implied.contains(groups[i])});
     };
     is_struck(pilot, packet.to) ? add(StrikePlace::packet, packet.to, packet.from)
                                 : add(StrikePlace::packet, packet.from, packet.to);

@@ -37,7 +37,13 @@ struct StrikeMoment {
   ChangeRecord::Loss loss = ChangeRecord::Loss::none;
   std::uint32_t segment = 0;  // its number on the link from its host to its peer
   int promise = 0;            // The higher, the sooner a round strikes it.
-  bool forgets = false;       // These two are as in RepeatLoad.
+  // As in PacketRole, for the first such moment of a site whose host receives the packet.
+  bool hands_over_work = false;
+  bool precedes_write = false;
+  // A kill while the host sends this packet leaves the same state as one at another site, wherever
+  // that one strikes.
+  bool is_implied = false;
+  bool forgets = false;  // These two are as in RepeatLoad.
   bool drops = false;
   bool is_reversed = false;  // These two are as in OverlapRequests.
   std::optional<OverlapRequests::Hold> hold{};

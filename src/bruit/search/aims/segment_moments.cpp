@@ -9,6 +9,7 @@
 #include <span>
 #include <utility>
 
+#include "bruit/search/aims/packet_roles.h"
 #include "bruit/text/typed_text.h"
 #include "bruit/workbench/record/message_shape.h"
 
@@ -60,6 +61,16 @@ class LinkKinds {
   std::size_t count_ = 0;
 };
 
+std::set<std::uint64_t> orders_of_writes(const Observations& seen) {
+  const std::vector<PacketRecord> packets = with_data(seen.packets);
+  const std::vector<PacketRole> roles = roles_of(packets, seen.disks);
+  std::set<std::uint64_t> orders;
+  for (std::size_t i = 0; i < packets.size(); ++i) {
+    if (roles[i].is_write) orders.insert(packets[i].order);
+  }
+  return orders;
+}
+
 }  // namespace
 
 std::vector<NumberedSegment> segments_of_load(const Pilot& pilot, const Observations& seen) {
@@ -85,8 +96,8 @@ std::string kind_of_call(const PacketRecord& packet) {
                                : shape_of_message(packet.label);
 }
 
-// A late request leaves its effect undone for longer, whereas a late reply only makes a client
-// wait. The load itself mostly waits for each of its requests.
+// A late request leaves its effect undone for longer, which matters most for a write. A late reply
+// only makes a client wait. The load itself mostly waits for each of its requests.
 void add_segment_moments(Pilot& pilot, const Observations& seen,
                          const std::vector<std::string>& names) {
   const std::vector<NumberedSegment> segments = segments_of_load(pilot, seen);
@@ -107,6 +118,7 @@ void add_segment_moments(Pilot& pilot, const Observations& seen,
     }
     calls.push_back(links[link_of(*packet)].add(call.first, call.second));
   }
+  const std::set<std::uint64_t> writes = orders_of_writes(seen);
   for (std::size_t i = 0; i < segments.size(); ++i) {
     const PacketRecord& packet = *segments[i].packet;
     const auto& [words, kind] = calls[i];
@@ -114,11 +126,12 @@ void add_segment_moments(Pilot& pilot, const Observations& seen,
     const std::string group(
         trim(fmt::format("{} {} {}", link, words, links[link].has_several(words) ? kind : "")));
     const bool is_call = !packet.is_reply && !pilot.services[packet.from].empty();
+    const int promise = (has_rival(segments, i) ? promise_with_rival : 0) + (is_call ? 1 : 0) +
+                        (writes.contains(packet.order) ? 1 : 0);
     pilot
         .moments[{
             StrikePlace::segment, names[packet.to], group, {names[packet.from], names[packet.to]}}]
-        .push_back(moment_at(
-            segments[i], (has_rival(segments, i) ? promise_with_rival : 0) + (is_call ? 1 : 0)));
+        .push_back(moment_at(segments[i], promise));
   }
 }
 
