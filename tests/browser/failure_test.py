@@ -111,7 +111,7 @@ class FailureTest(unittest.TestCase):
             self.assertEqual(sorted(self.value("bruit.spaceTime.stats.labels")[:2]),
                              ["the copy: POST /signup/ada", "the original: POST /signup/ada"])
         self.assertLessEqual(set(self.value("bruit.data.types.map((each) => each.name)")),
-                             {"GET accounts", "POST accounts", "POST signup ada", "OK", "body", "refused"})
+                             {"GET accounts", "POST accounts ada", "POST signup ada", "OK", "body", "refused"})
 
     def test_a_power_cut_is_in_view_after_a_sync_and_its_losses_are_among_the_reasons(self):
         (self.folder / "bruit.toml").write_text(
