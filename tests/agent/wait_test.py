@@ -30,6 +30,22 @@ class Wait(AgentTest):
         b.start()
         self.assertEqual(b.call("EXISTS", "k"), 0)
 
+    def test_a_peer_that_got_a_gap_counts_only_for_later_writes(self) -> None:
+        a, b, c = self.cluster("abc", "--retain-bytes", "1MiB")
+        c.stop()
+        first, second = a.client(), a.client()
+        for client in first, second:
+            client.call("PUBLISH", "t", "dropped")
+        a.publish(["x" * 50_000] * 60)
+        wait_for(lambda: not any(agent.call("XRANGE", "t", "-", "+", "COUNT", 1)[0][1][1] == "dropped"
+                                 for agent in (a, b)), "the retention")
+        c.start()
+        self.assertEqual(first.pipeline([("WAIT", 2, 0), ("WAITAOF", 1, 2, 0)]), [1, [1, 1]])
+        self.assertEqual(first.pipeline([("PUBLISH", "t", "later"), ("WAITAOF", 1, 2, 0)]), [0, [1, 2]])
+        c.stop()
+        c.start()
+        self.assertEqual(second.pipeline([("WAIT", 2, 0), ("SET", "k", 1), ("WAIT", 2, 0)]), [1, "+OK", 2])
+
     def test_a_timeout_gives_the_count_and_undoes_nothing(self):
         a = self.agent("a", durable=False)
         b = self.agent("b", "--join", a.listen, durable=False)

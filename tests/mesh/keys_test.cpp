@@ -290,5 +290,18 @@ TEST_F(MeshTest, AScanPassesEveryKeyOfItsSpace) {
   EXPECT_EQ(visits["999"], 1);
 }
 
+TEST_F(MeshTest, AMemberWithAGapIsACopyOnlyOfLaterValues) {
+  Options small = options();
+  small.retain_bytes = 128 << 10;
+  Mesh a(small);
+  for (int i = 0; i < 50; ++i) ASSERT_TRUE(a.publish("t", std::string(10'000, 'x')));
+  const Mesh b(options(&a));
+  ASSERT_TRUE(eventually([&] { return a.members().size() == 2 && b.length("t") > 0; }));
+  EXPECT_EQ(a.await_copies({.timeout = 1h}), 0U);
+  ASSERT_TRUE(a.publish("t", "later"));
+  EXPECT_EQ(a.await_copies({.timeout = 1h}), 1U);
+  EXPECT_EQ(a.await_copies({.timeout = 1h, .first_value = 0}), 0U);
+}
+
 }  // namespace
 }  // namespace bruit::mesh::keys_test

@@ -149,7 +149,8 @@ DataDirectory::DataDirectory(Options options, core::Time now)
 
   restored_.emplace(Restored{std::move(entries), std::move(stored.state), std::move(feed),
                              std::move(stored.roster), stored.roster_age,
-                             std::move(stored.warnings), std::move(stored.keys)});
+                             std::move(stored.warnings), std::move(stored.keys),
+                             std::move(stored.gaps)});
   writer_ = std::make_unique<JournalWriter>(std::move(file), std::move(options.on_written));
 }
 

@@ -59,6 +59,7 @@ class DataDirectory {
     // Whole sentences for the log: the journal has lost writes, or cannot be written at present.
     std::vector<std::string> warnings{};
     core::keys::Stored keys{};
+    std::vector<core::Gap> gaps{};  // see Stored::gaps
   };
 
   // The name of the journal in the directory.

@@ -26,6 +26,7 @@
 #include "bruit/mesh/reporter.h"
 #include "bruit/mesh/restart/restart.h"
 #include "bruit/mesh/transport.h"
+#include "bruit/mesh/wait_scope.h"
 
 namespace bruit::mesh::detail {
 
@@ -148,6 +149,7 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   std::vector<core::Census::Result> counted_;          // their callbacks have not run yet
   std::map<std::uint64_t, OnCopies> awaiting_copies_;  // likewise
   std::vector<core::Copies::Result> copied_;
+  WaitScope wait_scope_;                          // of the waits that name no first value
   std::vector<std::shared_ptr<Reader>> readers_;  // of the feed
   Watches watches_;
   std::uint64_t pumped_end_ = 0;

@@ -188,5 +188,61 @@ TEST_P(MemberCopies, ADeleteThatFindsNothingWaitsForTheDeleteBeforeIt) {
 
 INSTANTIATE_TEST_SUITE_P(ValuesAndKeys, MemberCopies, testing::Bool());
 
+// The retention drops the first values of "b" while "c" is cut off.
+class MemberCopiesWithAGap : public testing::Test {
+ protected:
+  MemberCopiesWithAGap() {
+    cluster.options.rounds.retention.bytes_max = 4000;
+    start_three(cluster);
+    cluster.isolate("c");
+    for (int i = 0; i < 20; ++i, cluster.run(100ms)) cluster.publish("b", std::string(500, 'x'));
+  }
+
+  Copies::Result await(std::size_t members, std::uint64_t first_value) {
+    cluster.call("b", [&](Member& at, auto& output) {
+      at.await_copies({members, true, cluster.now + 1h, false, first_value}, output);
+    });
+    cluster.heal();
+    cluster.run(10s);
+    EXPECT_EQ(cluster["b"].copies.size(), 1U);
+    return std::exchange(cluster["b"].copies, {}).at(0);
+  }
+
+  MemberCluster cluster;
+};
+
+TEST_F(MemberCopiesWithAGap, ThePeerCountsOnlyForTheValuesAfterItsGap) {
+  const Copies::Result result = await(2, 0);
+  EXPECT_EQ(result.members, 1U);
+  EXPECT_TRUE(result.is_final);
+  const std::uint64_t end = cluster["c"].gaps.at(cluster["c"].gaps.size() - 1).end;
+  EXPECT_EQ(await(2, end - 1).members, 1U);
+  EXPECT_EQ(await(2, end).members, 2U);
+}
+
+TEST_F(MemberCopiesWithAGap, ThePeerRemembersItsGapAfterARestart) {
+  await(2, 0);
+  cluster.restart("c");
+  cluster.call("b", [&](Member& at, auto& output) {
+    at.reconnected(cluster.member("c").self(), cluster.now, output);
+  });
+  EXPECT_EQ(await(2, 0).members, 1U);
+}
+
+TEST_F(MemberCopiesWithAGap, AWaitGoesOnWhileAnotherPeerCanStillConfirmIt) {
+  await(2, 0);
+  cluster["a"].disk_result.reset();
+  cluster.publish("b", "later");
+  cluster.run(10ms);
+  cluster.call("b", [&](Member& at, auto& output) {
+    at.await_copies({1, true, cluster.now + 1h, false, 0}, output);
+  });
+  cluster.run(1s);
+  EXPECT_THAT(cluster["b"].copies, IsEmpty());
+  cluster["a"].disk_result = Member::WriteResult::durable;
+  cluster.run(1s);
+  EXPECT_EQ(cluster["b"].copies.at(0).members, 1U);
+}
+
 }  // namespace
 }  // namespace bruit::core::member_copies_test

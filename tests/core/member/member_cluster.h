@@ -23,6 +23,7 @@ struct Disk {
   JournalState state{};
   std::vector<roster::Record> roster{};
   workbench::KeyDisk keys{};
+  std::vector<Gap> gaps{};
   std::vector<Gap> waiting{};  // the only part of the feed that it stores
 };
 
@@ -114,7 +115,7 @@ class MemberCluster {
       feed.waiting = disk->waiting;
       keys = disk->keys.read();
       own.roster.stored = disk->roster;
-      stored = {disk->entries, &disk->state, &keys};
+      stored = {disk->entries, &disk->state, &keys, disk->gaps};
     }
     auto member =
         std::make_unique<Member>(own, stored, Feed({}, starts_, now, std::move(feed)), now);
@@ -228,6 +229,7 @@ class MemberCluster {
     disk.roster = write.roster.value_or(disk.roster);
     disk.entries.insert(disk.entries.end(), write.batch->entries.begin(),
                         write.batch->entries.end());
+    disk.gaps.append_range(write.batch->gaps);
     std::map<Origin, Checkpoint::Log> logs;
     for (const Checkpoint::Log& log : disk.state.checkpoint.logs) logs[log.origin] = log;
     for (const Checkpoint::Log& log : write.batch->checkpoint->logs) logs[log.origin] = log;

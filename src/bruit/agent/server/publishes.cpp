@@ -210,6 +210,9 @@ void Publishes::submit(const mesh::Batch& batch, Call call) {
   Lane& lane = batch.values() > 0 ? log_ : keys_;
   ++call.session->state().pending_calls;
   if (&lane == &log_) ++call.session->state().pending_log_calls;
+  if (!batch.empty()) {
+    call.session->state().wait_scope.note_write(&lane == &log_, server_.mesh().published());
+  }
   lane.calls.push_back(std::move(call));
   const auto done = [this, &lane](const mesh::PublishResult& result) { complete(lane, result); };
   if (batch.empty()) return server_.mesh().async_await_pending_keys(done);

@@ -47,8 +47,8 @@ void begin_wait(Server& server, Session& session, Wait wait) {
     const std::shared_ptr<Session> waiting = client.lock();
     if (!waiting || waiting->is_closed()) return;
     const bool has_time = !wait.timeout || wait.timeout->count() > 0;
-    const bool is_met =
-        confirmed.members >= wait.members && (confirmed.is_stored || !wait.is_local);
+    const bool is_met = (confirmed.members >= wait.members || confirmed.is_final) &&
+                        (confirmed.is_stored || !wait.is_local);
     if (!is_met && has_time && !server.context().stopped()) {
       return begin_wait(server, *waiting, wait);
     }
@@ -60,7 +60,8 @@ void begin_wait(Server& server, Session& session, Wait wait) {
   server.mesh().async_confirm_copies({.members = wait.members,
                                       .is_durable = wait.is_durable,
                                       .timeout = slice,
-                                      .is_local = wait.is_local},
+                                      .is_local = wait.is_local,
+                                      .first_value = session.state().wait_scope.begin_wait()},
                                      end);
 }
 

@@ -41,6 +41,16 @@ Copies::Copies(const roster::Node& node, const keys::Replica& keys, bool has_jou
   question_.question = counter_start(random);
 }
 
+void Copies::note_published(const Entry& entry) {
+  origins_.try_emplace(entry.origin, published_++);
+}
+
+void Copies::note_gaps(std::span<const Gap> gaps) {
+  for (const Gap& gap : gaps) {
+    if (gap.has_known_size()) gap_ends_[gap.origin] = std::max(gap_ends_[gap.origin], gap.end);
+  }
+}
+
 void Copies::receive(NodeId from, const roster::Update& update, Time now) {
   if (update.question != 0) {
     std::deque<Owed>& owed = owed_[from];
@@ -62,6 +72,11 @@ void Copies::receive(NodeId from, const roster::Update& update, Time now) {
   if (asked->last_call <= answered.obsolete) return;
   answered.held = std::max(answered.held, asked->last_call);
   if (update.is_durable) answered.durable = std::max(answered.durable, asked->last_call);
+  for (const roster::Prefix& gap : update.values) {
+    const auto own = origins_.find(gap.origin);
+    if (own != origins_.end())
+      answered.gap_end = std::max(answered.gap_end, own->second + gap.count);
+  }
   deadline_ = now;
 }
 
@@ -108,7 +123,7 @@ void Copies::make_question() {
     digest = digest_of(digest, whole_.values, whole_.key_writes);
   }
   question_ = {.is_of_copies = true, .is_durable = std::ranges::any_of(open_, wants_disk)};
-  for (const Origin& origin : origins_) {
+  for (const auto& [origin, earlier] : origins_) {
     const anti_entropy::Row& row = log().find(origin)->second;
     question_.values.push_back({origin, row.count, row.checksum});
   }
@@ -158,13 +173,19 @@ void Copies::repeat(NodeId peer, Outbox& outbox) const {
   outbox.send(peer, std::move(question));
 }
 
-std::size_t Copies::count(std::uint64_t number, bool is_durable) const {
-  const auto has_answered = [&](const auto& each) {
-    const auto& [peer, answered] = each;
-    return (is_durable ? answered.durable : answered.held) >= number &&
-           node_.roster().is_present(peer);
-  };
-  return static_cast<std::size_t>(std::ranges::count_if(answered_, has_answered));
+Copies::Result Copies::result_of(std::uint64_t number, const Call& call) const {
+  const Wanted& wanted = call.wanted;
+  Result result{.number = number, .is_stored = is_stored(call)};
+  std::size_t with_gaps = 0;
+  for (const auto& [peer, answered] : answered_) {
+    const std::uint64_t latest = wanted.is_durable ? answered.durable : answered.held;
+    if (latest < number || !node_.roster().is_present(peer)) continue;
+    ++(answered.gap_end > wanted.first_value ? with_gaps : result.members);
+  }
+  // The roster includes this member.
+  result.is_final = with_gaps > 0 && result.members + with_gaps >= wanted.members &&
+                    node_.roster().by_rank().size() <= with_gaps + wanted.members;
+  return result;
 }
 
 // The revision falls if a failed transaction has withdrawn writes that it included.
@@ -177,9 +198,9 @@ void Copies::end_due(Time now, std::vector<Result>& results) {
   deadline_ = Time::max();
   std::erase_if(open_, [&](const auto& call) {
     const Wanted& wanted = call.second.wanted;
-    const Result result{call.first, count(call.first, wanted.is_durable), is_stored(call.second)};
-    const bool is_met = result.members >= wanted.members && (result.is_stored || !wanted.is_local);
-    if (!is_met && now < wanted.deadline) {
+    const Result result = result_of(call.first, call.second);
+    const bool is_counted = result.members >= wanted.members || result.is_final;
+    if (!(is_counted && (result.is_stored || !wanted.is_local)) && now < wanted.deadline) {
       deadline_ = std::min(deadline_, wanted.deadline);
       return false;
     }
@@ -194,8 +215,22 @@ void Copies::end_due(Time now, std::vector<Result>& results) {
 
 // --- Answering ---
 
+void Copies::list_gaps(const roster::Update& question, std::vector<roster::Prefix>& gaps) const {
+  gaps.clear();
+  for (const roster::Prefix& prefix : question.values) {
+    const auto found = gap_ends_.find(prefix.origin);
+    if (found != gap_ends_.end()) gaps.push_back({found->first, found->second});
+  }
+}
+
 void Copies::answer(NodeId peer, std::deque<Owed>& owed, Outbox& outbox) const {
-  std::uint64_t held = 0;
+  roster::Update held{.is_of_copies = true};
+  roster::Update durable{.is_of_copies = true, .is_durable = true};
+  const auto include = [this](roster::Update& reply, const roster::Update& question) {
+    if (question.question < reply.answer) return;
+    reply.answer = question.question;
+    list_gaps(question, reply.values);
+  };
   for (Owed& each : owed) {
     if (!each.keys_revision) {
       if (!holds_values(log(), each.question.values) ||
@@ -204,9 +239,8 @@ void Copies::answer(NodeId peer, std::deque<Owed>& owed, Outbox& outbox) const {
       }
       each.keys_revision = keys_.journal_revision();
     }
-    if (!std::exchange(each.is_answered, true)) held = std::max(held, each.question.question);
+    if (!std::exchange(each.is_answered, true)) include(held, each.question);
   }
-  std::uint64_t durable = 0;
   std::erase_if(owed, [&](const Owed& each) {
     if (!each.keys_revision) return false;
     if (!has_journal_ || !each.question.is_durable) return true;
@@ -214,15 +248,11 @@ void Copies::answer(NodeId peer, std::deque<Owed>& owed, Outbox& outbox) const {
         !has_stored_values(log(), each.question.values)) {
       return false;
     }
-    durable = std::max(durable, each.question.question);
+    include(durable, each.question);
     return true;
   });
-  if (held > durable) {
-    outbox.send(peer, roster::Update{.answer = held, .is_of_copies = true});
-  }
-  if (durable != 0) {
-    outbox.send(peer, roster::Update{.answer = durable, .is_of_copies = true, .is_durable = true});
-  }
+  if (held.answer > durable.answer) outbox.send(peer, std::move(held));
+  if (durable.answer != 0) outbox.send(peer, std::move(durable));
 }
 
 bool Copies::awaits_journal() const {

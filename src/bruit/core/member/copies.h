@@ -10,6 +10,10 @@
 // after such a delete, each peer must therefore once confirm the member's whole position, and the
 // member's own journal must store it.
 //
+// A member counts the values of a gap although it never got them. Its answer therefore lists the
+// end of its latest gap in each origin of the question, and is no copy for a call whose own values
+// begin before that end. Earlier values do not matter, or one gap would fail all later calls.
+//
 // The number of a question depends on what it and all earlier ones list. A machine that is reverted
 // to a snapshot counts its calls a second time, and would otherwise take the answer to an undone
 // question for the answer to a new one.
@@ -19,9 +23,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <limits>
 #include <map>
 #include <optional>
-#include <set>
+#include <span>
 #include <vector>
 
 #include "bruit/core/keys/replica.h"
@@ -37,19 +42,27 @@ class Copies {
     bool is_durable = false;
     Time deadline{};
     bool is_local = false;  // It also waits for this member's journal.
+    // What published() returned before the caller's first value. The default is for a caller that
+    // has no value.
+    std::uint64_t first_value = std::numeric_limits<std::uint64_t>::max();
   };
   struct Result {
     std::uint64_t number = 0;  // as begin() returned it
     std::size_t members = 0;
     bool is_stored = false;  // in this member's journal
+    bool is_final = false;   // Gaps leave too few members, so a further call would fail too.
   };
 
   // `node` and `keys` outlive it. `random` keeps the answers to an earlier run from being counted.
   Copies(const roster::Node& node, const keys::Replica& keys, bool has_journal,
          std::uint64_t random);
 
-  // This process has completed a value of `origin`.
-  void note_published(const Origin& origin) { origins_.insert(origin); }
+  // This process has completed the entry.
+  void note_published(const Entry& entry);
+  // The number of those entries.
+  std::uint64_t published() const { return published_; }
+  // This member has reported these gaps, in this process or an earlier one.
+  void note_gaps(std::span<const Gap> gaps);
   // Returns the number of the call. It ends when enough members have answered, or at its deadline.
   std::uint64_t begin(const Wanted& wanted);
   void receive(NodeId from, const roster::Update& update, Time now);
@@ -68,6 +81,7 @@ class Copies {
   struct Answered {
     std::uint64_t held = 0, durable = 0;
     std::uint64_t obsolete = 0;  // Answers for the calls up to this one do not count.
+    std::uint64_t gap_end = 0;   // of its latest gap in this process's values, as in published()
   };
   struct Call {
     Wanted wanted;
@@ -88,7 +102,8 @@ class Copies {
   void repeat(NodeId peer, Outbox& outbox) const;
   void add_whole_position(roster::Update& question) const;
   bool is_stored(const Call& call) const;
-  std::size_t count(std::uint64_t number, bool is_durable) const;
+  Result result_of(std::uint64_t number, const Call& call) const;
+  void list_gaps(const roster::Update& question, std::vector<roster::Prefix>& gaps) const;
   void answer(NodeId peer, std::deque<Owed>& owed, Outbox& outbox) const;
   std::uint64_t last_asked() const { return asked_.empty() ? 0 : asked_.back().last_call; }
   const anti_entropy::Store& log() const { return node_.rounds().replica().store(); }
@@ -97,7 +112,8 @@ class Copies {
   const keys::Replica& keys_;
   bool has_journal_;
 
-  std::set<Origin> origins_;
+  std::map<Origin, std::uint64_t> origins_;  // of this process, with published() before each
+  std::uint64_t published_ = 0;
   std::uint64_t last_number_ = 0;       // of a call
   std::map<std::uint64_t, Call> open_;  // by number
   roster::Update question_;             // the latest
@@ -111,7 +127,8 @@ class Copies {
   std::uint64_t seen_durable_revision_ = 0;
   Time deadline_ = Time::max(), repeat_at_ = Time::max();
 
-  std::map<NodeId, std::deque<Owed>> owed_;  // by asker, oldest first
+  std::map<NodeId, std::deque<Owed>> owed_;   // by asker, oldest first
+  std::map<Origin, std::uint64_t> gap_ends_;  // of the latest gap in each origin that has one
 };
 
 }  // namespace bruit::core

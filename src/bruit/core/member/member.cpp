@@ -121,7 +121,10 @@ Member::Member(const Options& options, const std::optional<Stored>& stored, Feed
       keys_at_(now),
       stored_{.member = self()} {
   keys_.require_log();
-  if (stored) restore_waiting(*stored, now);
+  if (stored) {
+    copies_.note_gaps(stored->gaps);
+    restore_waiting(*stored, now);
+  }
   describe_cluster_to_keys(now);
   // The first write shows whether the journal works.
   if (is_durable_) queue_.request_write(now);
@@ -319,6 +322,7 @@ void Member::absorb(Time now, Output& output) {
   const bool is_stuck = keys_.awaits_journal() && health_ != JournalHealth::working;
   fences_.filter(outbox_, keys_.is_readable() && !is_stuck, now);
   append_to_feed(now);
+  copies_.note_gaps(outbox_.gaps);
   if (is_durable_) {
     note_returned_values(output);
     queue_.take(outbox_, now);
@@ -457,7 +461,7 @@ void Member::confirm_values(std::size_t count, Time now, Output& output) {
   for (; count > 0 && position < feed_.end(); ++position) {
     const Entry* entry = feed_.at(position).entry();
     if (entry == nullptr || !publishes_.is_oldest_submitted(*entry)) continue;
-    copies_.note_published(entry->origin);
+    copies_.note_published(*entry);
     publishes_.decide({Outcome::published, feed_.cursor_at(position)});
     --count;
   }

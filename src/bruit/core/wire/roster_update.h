@@ -113,8 +113,8 @@ struct Update {
   std::vector<Tally> tallies{};
   // This census asks who holds `values` and `key_writes` (member/copies.h), and has no tallies.
   bool is_of_copies = false;
-  bool is_durable = false;  // the asker waits for a disk, or the answer is about one
-  std::vector<Prefix> values{};
+  bool is_durable = false;       // the asker waits for a disk, or the answer is about one
+  std::vector<Prefix> values{};  // in an answer, up to the ends of the sender's gaps
   std::vector<keys::Count> key_writes{};
 
   bool is_of_census() const { return question != 0 || answer != 0; }

@@ -295,7 +295,7 @@ void MemberHost::carry_out(std::uint32_t node, Member::Output output, Time now) 
     process.calls.pop_front();
   }
   for (const Outcome outcome : output.key_completions) complete_keys(node, outcome, now);
-  for (const auto& [number, members, is_stored] : output.copies) {
+  for (const auto& [number, members, is_stored, is_final] : output.copies) {
     context_.on_member(node, member_event::WaitEnded{number, members, is_stored}, now);
   }
   if (!output.key_completions.empty()) await_copies(node, now);
