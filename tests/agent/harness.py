@@ -108,12 +108,14 @@ def calls(agent, command):
 class Client:
     """An error is a string that starts with "-". Types that only RESP3 has are tagged with their first byte."""
 
-    def __init__(self, address):
+    def __init__(self, address, source=None):
         self.socket = socket.socket(socket.AF_INET if isinstance(address, tuple) else socket.AF_UNIX)
         # With a timeout, a Unix socket would fail at a full backlog, instead of waiting for room.
         self.socket.settimeout(PATIENCE if isinstance(address, tuple) else None)
         self.file = self.socket.makefile("rb")
         try:
+            if source:
+                self.socket.bind((source, 0))
             self.socket.connect(address if isinstance(address, tuple) else str(address))
             self.socket.settimeout(PATIENCE)
         except OSError:
@@ -310,8 +312,8 @@ class AgentTest(unittest.TestCase):
     def run_recipe(self, page, name, agent):
         return self.spawn("sh", "-c", "exec " + recipe(page, name), env=self.shell_environment(agent))
 
-    def connect(self, address):
-        client = Client(address)
+    def connect(self, address, source=None):
+        client = Client(address, source)
         self.addCleanup(client.close)
         return client
 

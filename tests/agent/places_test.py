@@ -1,7 +1,11 @@
 """With default settings, a subscription resumes only in the place of one that the restart has ended."""
+import io
 import os
+import re
 import select
 import socket
+import sys
+import unittest
 
 from harness import PATIENCE, Agent, Client, numbered, repeated_if_late, request, wait_for
 from host import Host
@@ -12,6 +16,28 @@ CHANNEL, EVENTS = ("SUBSCRIBE", "t"), ("SUBSCRIBE", "__keyevent@0__:set")
 KINDS: list[Command] = [CHANNEL, ("PSUBSCRIBE", "t*"), ("SSUBSCRIBE", "t"), EVENTS]
 LONG = numbered("x" * 5000, 400)  # They exceed the socket of a client that does not read.
 CLOSED_SECONDS = 5  # A subscription counts this long after its connection has closed.
+
+
+def as_version_1(record: bytes) -> bytes:
+    """Leaves out the owner of the one subscriber, which is local and unnamed, and joins the frames."""
+    def number(value: int) -> bytes:
+        return bytes([value]) if value < 128 else bytes([value % 128 + 128]) + number(value >> 7)
+
+    def take_number() -> int:
+        byte = source.read(1)[0]
+        return byte if byte < 128 else byte - 128 + (take_number() << 7)
+
+    source, changes = io.BytesIO(record[1:]), b""
+    while source.tell() < len(record) - 1:
+        changes += source.read(take_number())
+        take_number()
+    added = re.search(rb"(?s)\x00(.)\x02ct", changes)
+    owner = b"\x07" + added[1] + b"\x00"
+    assert changes.count(owner) == 1
+    changes, checksum = changes.replace(owner, b""), 0xcbf29ce484222325
+    for byte in changes:
+        checksum = (checksum ^ byte) * 0x100000001b3 % 2**64
+    return number(1) + number(len(changes)) + changes + number(checksum)
 
 
 class PlacesTest(WindowTest):
@@ -69,6 +95,36 @@ class OrderlyRestart(PlacesTest):
         self.write("reload")
         for kind in KINDS:
             self.assertEqual([self.visit(kind) for _ in range(3)], [["reload"], ["reload"], []], kind)
+
+    def named(self, name: str) -> Client:
+        client = self.a.client()
+        self.assertEqual(client.call("CLIENT", "SETNAME", name), "+OK")
+        return client
+
+    def test_a_place_is_reserved_for_the_name_of_its_client(self) -> None:
+        self.messages(self.named("old"), CHANNEL)
+        self.subscriber(CHANNEL)
+        self.restart(self.a)
+        self.write("held")
+        self.assertEqual(self.messages(self.named("new"), CHANNEL), [])
+        self.assertIn("places are of clients with another name or host", self.a.log.read_text())
+        self.assertEqual([self.visit() for _ in range(2)], [["held"], []])
+        self.restart(self.a)
+        self.assertEqual([self.messages(self.named("old"), CHANNEL) for _ in range(2)], [["held"], []])
+
+    @unittest.skipUnless(sys.platform == "linux", "it needs several loopback addresses")
+    def test_the_place_of_an_unnamed_client_is_reserved_for_its_host(self) -> None:
+        address = "127.0.0.1", self.reserve_port()
+        self.a.flags += ["--client-listen", "%s:%d" % address]
+        self.restart(self.a)
+
+        def messages_at(host: str) -> list[str]:
+            return self.messages(self.connect(address, source=host), CHANNEL)
+
+        messages_at("127.0.0.2")
+        self.restart(self.a)
+        self.write("held")
+        self.assertEqual([messages_at(f"127.0.0.{host}") for host in (1, 3, 2, 2)], [[], [], ["held"], []])
 
     def test_a_vacant_place_survives_further_restarts(self) -> None:
         for kind in KINDS * 2:
@@ -304,6 +360,16 @@ class Record(PlacesTest):
         self.write("held")
         self.assertEqual([self.visit() for _ in range(2)], [["held"], []])
         self.assertEqual(self.visit(KINDS[1])[-2:], ["2", "held"])
+
+    def test_any_client_takes_a_place_of_version_1(self) -> None:
+        self.subscriber(CHANNEL)
+        self.a.stop()
+        self.record.write_bytes(as_version_1(self.record.read_bytes()))
+        self.a.start()
+        self.write("held")
+        client = self.a.client()
+        client.call("CLIENT", "SETNAME", "any")
+        self.assertEqual([self.messages(client, CHANNEL), self.visit()], [["held"], []])
 
     def test_an_explicit_window_needs_no_place(self) -> None:
         self.a.flags += WINDOW

@@ -15,7 +15,8 @@
 namespace bruit::agent {
 namespace {
 
-constexpr std::uint64_t place_file_version = 1;
+// Version 1 has no owners, and is otherwise the same.
+constexpr std::uint64_t place_file_version = 2;
 // The frames after the first may have this many times its size, and at least the second size.
 constexpr std::size_t place_file_growth = 4;
 constexpr std::size_t place_file_room_min = 256 * kibibyte;
@@ -29,7 +30,8 @@ std::optional<PlaceRecord> PlaceFile::load() const {
   std::optional<PlaceRecord> record;
   try {
     journal::Decoder in(bytes.view());
-    for (const bool is_known = in.number() == place_file_version; is_known && !in.at_end();) {
+    const std::uint64_t version = in.number();
+    while (version >= 1 && version <= place_file_version && !in.at_end()) {
       const std::string_view changes = in.text();
       if (in.number() != core::fnv1a(changes)) break;
       (record ? *record : record.emplace()).apply(changes);

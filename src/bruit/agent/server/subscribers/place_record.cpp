@@ -18,6 +18,8 @@ enum class PlaceChange : std::uint8_t {
   set_vacancy = 4,
   clear_vacancies = 5,
   set_progress = 6,
+  set_owner = 7,     // since version 2
+  set_reserved = 8,  // since version 2
 };
 
 Encoder& begin_change(Encoder& out, PlaceChange change) {
@@ -43,9 +45,18 @@ void put_lag(Encoder& out, std::uint64_t subscriber, std::optional<mesh::Cursor>
   put_cursor(begin_change(out, PlaceChange::set_lag).number(subscriber), lag);
 }
 
-void put_vacancy(Encoder& out, std::string_view name, PlaceRecord::Vacancy vacancy) {
+void put_vacancy(Encoder& out, std::string_view name, const PlaceRecord::Vacancy& vacancy) {
   put_cursor(begin_change(out, PlaceChange::set_vacancy).text(name).number(vacancy.count),
              vacancy.start);
+}
+
+void put_owner(Encoder& out, std::uint64_t subscriber, std::string_view owner) {
+  begin_change(out, PlaceChange::set_owner).number(subscriber).text(owner);
+}
+
+void put_reserved(Encoder& out, std::string_view name, std::string_view owner,
+                  std::uint64_t count) {
+  begin_change(out, PlaceChange::set_reserved).text(name).text(owner).number(count);
 }
 
 void put_progress(Encoder& out, const PlaceRecord::Progress& progress) {
@@ -83,15 +94,34 @@ void PlaceRecord::set_lag(std::uint64_t subscriber, std::optional<mesh::Cursor> 
   put_lag(changes_, subscriber, lag);
 }
 
-void PlaceRecord::set_vacancy(const std::string& name, Vacancy vacancy) {
-  vacancies_[name] = vacancy;
+void PlaceRecord::set_owner(std::uint64_t subscriber, const std::string& owner) {
+  const auto found = subscribers_.find(subscriber);
+  if (found == subscribers_.end() || std::exchange(found->second.owner, owner) == owner) return;
+  put_owner(changes_, subscriber, owner);
+}
+
+void PlaceRecord::set_vacancy(const std::string& name, std::uint64_t count, mesh::Cursor start) {
+  Vacancy& vacancy = vacancies_[name];
+  vacancy.count = count;
+  vacancy.start = start;
   put_vacancy(changes_, name, vacancy);
 }
 
-// A client does not tell which place was its own, so all places begin where the earliest does.
-void PlaceRecord::add_place(const std::string& name, mesh::Cursor start) {
-  const Vacancy before = vacancies_[name];
-  set_vacancy(name, {before.count + 1, before.count > 0 ? std::min(before.start, start) : start});
+void PlaceRecord::set_reserved(const std::string& name, const std::string& owner,
+                               std::uint64_t count) {
+  TopicMap<std::uint64_t>& reserved = vacancies_[name].reserved;
+  reserved[owner] = count;
+  if (count == 0) reserved.erase(owner);
+  put_reserved(changes_, name, owner, count);
+}
+
+// Several clients can have one owner, so all places begin where the earliest does.
+void PlaceRecord::add_place(const std::string& name, const std::optional<std::string>& owner,
+                            mesh::Cursor start) {
+  Vacancy& vacancy = vacancies_[name];
+  set_vacancy(name, vacancy.count + (owner ? 0 : 1),
+              vacancy.empty() ? start : std::min(vacancy.start, start));
+  if (owner) set_reserved(name, *owner, vacancy.reserved[*owner] + 1);
 }
 
 void PlaceRecord::clear_vacancies() {
@@ -111,15 +141,16 @@ PlaceRecord PlaceRecord::successor(const Progress& initial) const {
   next.vacancies_ = vacancies_;
   for (const auto& [id, subscriber] : subscribers_) {
     for (const auto& [name, start] : subscriber.starts) {
-      next.add_place(name, std::max(start, subscriber.lag.value_or(progress_.received)));
+      next.add_place(name, subscriber.owner,
+                     std::max(start, subscriber.lag.value_or(progress_.received)));
     }
   }
   if (!progress_.unlisted_start) {
-    std::erase_if(next.vacancies_, [](const auto& entry) { return entry.second.count == 0; });
+    std::erase_if(next.vacancies_, [](const auto& entry) { return entry.second.empty(); });
     if (!progress_.has_stopped) next.progress_.unlisted_start = progress_.received;
   } else if (!progress_.has_stopped) {
     for (auto& [name, vacancy] : next.vacancies_) {
-      if (vacancy.count == 0) vacancy = {1, progress_.received};
+      if (vacancy.empty()) vacancy = {1, progress_.received};
     }
   }
   return next;
@@ -130,10 +161,14 @@ std::string PlaceRecord::take_changes() { return std::exchange(changes_, {}).byt
 std::string PlaceRecord::take_all() {
   changes_.clear();
   put_progress(changes_, progress_);
-  for (const auto& [name, vacancy] : vacancies_) put_vacancy(changes_, name, vacancy);
+  for (const auto& [name, vacancy] : vacancies_) {
+    put_vacancy(changes_, name, vacancy);
+    for (const auto& [owner, count] : vacancy.reserved) put_reserved(changes_, name, owner, count);
+  }
   for (const auto& [id, subscriber] : subscribers_) {
     for (const auto& [name, start] : subscriber.starts) put_subscription(changes_, id, name, start);
     if (subscriber.lag) put_lag(changes_, id, subscriber.lag);
+    if (subscriber.owner) put_owner(changes_, id, *subscriber.owner);
   }
   return take_changes();
 }
@@ -143,7 +178,8 @@ void PlaceRecord::apply(std::string_view changes) {
   const auto cursor = [&in] { return take_cursor(in).value_or(mesh::Cursor()); };
   while (!in.at_end()) {
     const auto change = static_cast<PlaceChange>(in.number());
-    const std::uint64_t subscriber = change <= PlaceChange::set_lag ? in.number() : 0;
+    const bool has_subscriber = change <= PlaceChange::set_lag || change == PlaceChange::set_owner;
+    const std::uint64_t subscriber = has_subscriber ? in.number() : 0;
     switch (change) {
       case PlaceChange::add: {
         const std::string name(in.text());
@@ -161,7 +197,17 @@ void PlaceRecord::apply(std::string_view changes) {
         break;
       case PlaceChange::set_vacancy: {
         const std::string name(in.text());
-        set_vacancy(name, {in.number(), cursor()});
+        const std::uint64_t count = in.number();
+        set_vacancy(name, count, cursor());
+        break;
+      }
+      case PlaceChange::set_owner:
+        set_owner(subscriber, std::string(in.text()));
+        break;
+      case PlaceChange::set_reserved: {
+        const std::string name(in.text());
+        const std::string owner(in.text());
+        set_reserved(name, owner, in.number());
         break;
       }
       case PlaceChange::clear_vacancies:

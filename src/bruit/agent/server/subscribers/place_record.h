@@ -18,18 +18,23 @@
 
 namespace bruit::agent {
 
-// A *name* is a channel or a pattern, after one byte for its kind. Cursors are exclusive.
+// A *name* is a channel or a pattern, after one byte for its kind. An *owner* tells clients apart
+// as far as that is possible (P7). Cursors are exclusive.
 class PlaceRecord {
  public:
   // One connection.
   struct Subscriber {
-    TopicMap<mesh::Cursor> starts;    // of its subscriptions, by name; not empty
-    std::optional<mesh::Cursor> lag;  // what it has received, in place of Progress::received
+    TopicMap<mesh::Cursor> starts;     // of its subscriptions, by name; not empty
+    std::optional<mesh::Cursor> lag;   // what it has received, in place of Progress::received
+    std::optional<std::string> owner;  // absent only in a file of version 1
   };
-  // The places of one name. With a count of zero, it only keeps `unlisted_start` from applying.
+  // The places of one name. Without any, it only keeps `unlisted_start` from applying.
   struct Vacancy {
-    std::uint64_t count = 0;
+    std::uint64_t count = 0;  // of the places that any client can take
     mesh::Cursor start{};
+    TopicMap<std::uint64_t> reserved{};  // the further places, by owner; no number is zero
+
+    bool empty() const { return count == 0 && reserved.empty(); }
   };
   struct Progress {
     std::uint64_t run = 0;    // of the process
@@ -49,8 +54,11 @@ class PlaceRecord {
   void remove(std::uint64_t subscriber, const std::string& name);
   void remove_all(std::uint64_t subscriber);
   void set_lag(std::uint64_t subscriber, std::optional<mesh::Cursor> lag);
-  void set_vacancy(const std::string& name, Vacancy vacancy);
-  void add_place(const std::string& name, mesh::Cursor start);
+  void set_owner(std::uint64_t subscriber, const std::string& owner);
+  void set_vacancy(const std::string& name, std::uint64_t count, mesh::Cursor start);
+  void set_reserved(const std::string& name, const std::string& owner, std::uint64_t count);
+  void add_place(const std::string& name, const std::optional<std::string>& owner,
+                 mesh::Cursor start);
   void clear_vacancies();
   void set_progress(const Progress& progress);
 

@@ -1,9 +1,13 @@
 #include "bruit/agent/server/subscribers/places.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <utility>
 
+#include "bruit/agent/server/log.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
 
@@ -67,25 +71,47 @@ bool Places::has_window() const {
 
 // --- Subscriptions ---
 
-std::optional<mesh::Cursor> Places::take_place(const std::string& name) {
-  PlaceRecord::Vacancy vacancy;
-  if (const auto found = record_.vacancies().find(name); found != record_.vacancies().end()) {
-    vacancy = found->second;
-  } else if (PlaceRecord::Progress progress = record_.progress(); progress.unlisted_start) {
-    vacancy = {1, *progress.unlisted_start};
-    if (record_.vacancies().size() >= vacancies_max_) progress.unlisted_start.reset();
+// A connection keeps its owner while it has subscriptions. The file stores these texts.
+std::string Places::owner_of(Session& session) const {
+  const ClientState& state = session.state();
+  if (const auto* const known = record_.find(state.id); known != nullptr && known->owner) {
+    return *known->owner;
+  }
+  return state.name.empty() ? state.host : "name " + state.name;
+}
+
+std::optional<mesh::Cursor> Places::take_place(const std::string& name, const std::string& owner) {
+  if (!record_.vacancies().contains(name)) {
+    PlaceRecord::Progress progress = record_.progress();
+    if (!progress.unlisted_start) return std::nullopt;
+    record_.add_place(name, std::nullopt, *progress.unlisted_start);
+    if (record_.vacancies().size() > vacancies_max_) progress.unlisted_start.reset();
     record_.set_progress(progress);
   }
-  if (vacancy.count == 0) return std::nullopt;
-  record_.set_vacancy(name, {vacancy.count - 1, vacancy.start});
+  const PlaceRecord::Vacancy& vacancy = record_.vacancies().at(name);
+  if (const auto own = vacancy.reserved.find(owner); own != vacancy.reserved.end()) {
+    record_.set_reserved(name, owner, own->second - 1);
+  } else if (vacancy.count > 0) {
+    record_.set_vacancy(name, vacancy.count - 1, vacancy.start);
+  } else {
+    if (!vacancy.empty()) {
+      log_client_event(
+          fmt::format("a subscription to {:?} begins from now, because the vacant places are of "
+                      "clients with another name or host",
+                      name.substr(1)));
+    }
+    return std::nullopt;
+  }
   // A disconnection for what the retention has dropped would recur at each attempt.
   return std::max(vacancy.start, server_.mesh().start());
 }
 
-void Places::replace_closed(const std::string& name) {
-  const auto found = replaceable_.lower_bound({name, 0});
-  if (found == replaceable_.end() || found->first != name) return;
-  record_.remove(found->second, name);
+void Places::replace_closed(const std::string& name, const std::string& owner) {
+  const auto found = replaceable_.lower_bound({name, owner, 0});
+  if (found == replaceable_.end()) return;
+  const auto& [closed_name, closed_owner, subscriber] = *found;
+  if (closed_name != name || closed_owner != owner) return;
+  record_.remove(subscriber, name);
   replaceable_.erase(found);
 }
 
@@ -96,14 +122,16 @@ std::optional<mesh::Cursor> Places::begin(Session& session, Resumption::Kind kin
   if (may_resume && !has_inherited_) start = server_.mesh().subscription_start();
   if (!is_recorded(session)) return start;
   const std::string full_name = place_name(kind, name);
-  if (const auto place = may_resume ? take_place(full_name) : std::nullopt) {
+  const std::string owner = owner_of(session);
+  if (const auto place = may_resume ? take_place(full_name, owner) : std::nullopt) {
     start = start.value_or(*place);
     session.state().subscriptions.claims.push_back(full_name);
   } else {
-    replace_closed(full_name);
+    replace_closed(full_name, owner);
   }
   const std::uint64_t id = session.state().id;
   record_.add(id, full_name, start.value_or(now));
+  record_.set_owner(id, owner);
   // The present round may have visited the session already.
   if (start) record_.set_lag(id, std::min(*start, record_.find(id)->lag.value_or(*start)));
   schedule_round();
@@ -128,11 +156,13 @@ void Places::note_closed(Session& session) {
   for (const std::string& name : std::exchange(subscriptions.claims, {})) {
     const PlaceRecord::Subscriber* const subscriber = record_.find(id);
     if (subscriber == nullptr || !subscriber->starts.contains(name)) continue;
-    record_.add_place(name, std::max(received, subscriber->starts.at(name)));
+    record_.add_place(name, subscriber->owner, std::max(received, subscriber->starts.at(name)));
     record_.remove(id, name);
   }
   if (const PlaceRecord::Subscriber* const subscriber = record_.find(id)) {
-    for (const auto& [name, start] : subscriber->starts) replaceable_.emplace(name, id);
+    for (const auto& [name, start] : subscriber->starts) {
+      replaceable_.emplace(name, subscriber->owner, id);
+    }
     closed_.push_back({id, TurnClock::now() + closed_time});
   }
   schedule_round();
@@ -145,7 +175,9 @@ void Places::expire() {
   for (; !closed_.empty() && closed_.front().until <= now; closed_.pop_front()) {
     const std::uint64_t id = closed_.front().subscriber;
     if (const PlaceRecord::Subscriber* const subscriber = record_.find(id)) {
-      for (const auto& [name, start] : subscriber->starts) replaceable_.erase({name, id});
+      for (const auto& [name, start] : subscriber->starts) {
+        replaceable_.erase({name, subscriber->owner, id});
+      }
     }
     record_.remove_all(id);
   }
@@ -208,7 +240,7 @@ void Places::continue_round(mesh::Cursor received) {
 // Keyspace events have no position. The mesh keeps a set of changed keys for all places together.
 void Places::select_due_changes() {
   const bool is_awaited = std::ranges::any_of(record_.vacancies(), [](const auto& entry) {
-    return entry.second.count > 0 && is_place_for_key_events(entry.first);
+    return !entry.second.empty() && is_place_for_key_events(entry.first);
   });
   if (is_awaited) {
     server_.mesh().set_due_changes(mesh::DueChanges::all);

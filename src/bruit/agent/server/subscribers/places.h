@@ -6,13 +6,17 @@
 //             orderly stop and about once per second while either changes. The next process has one
 //             place for each. All places of a channel begin where its slowest subscriber was.
 // P2 Closed   A subscription counts for 5 s after its connection has closed, unless a new one of
-//             its channel has replaced it. A client that keeps reconnecting thus leaves one place.
+//             its channel and owner has replaced it. A client that keeps reconnecting thus leaves
+//             one place.
 // P3 Use      A place is used up when its messages are in the client's socket. It is vacant again
 //             if the connection ends before that.
 // P4 Vacant   A vacant place lasts until the window ends, and survives a further restart.
 // P5 Crash    After a crash, a channel without a record has one place, from the last record on.
 // P6 Earlier  If the previous process has left no record, every subscription resumes. For P4, each
 //             channel that none has resumed then has one place.
+// P7 Owner    The place of a subscription is reserved for its *owner*: the name of its client, or
+//             without a name the client's host. The protocol has nothing else that identifies a
+//             client across connections. Any client can take the places of P5 and P6.
 //
 // Positions are cursors, so one that the journal had not stored stands for the journal's end. With
 // an explicit --restart-window there are no places, and every subscription resumes.
@@ -27,7 +31,7 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <utility>
+#include <tuple>
 #include <vector>
 
 #include "bruit/agent/server/subscribers/place_file.h"
@@ -63,8 +67,9 @@ class Places {
 
   bool is_recorded(Session& session) const;
   bool has_window() const;
-  std::optional<mesh::Cursor> take_place(const std::string& name);
-  void replace_closed(const std::string& name);
+  std::string owner_of(Session& session) const;
+  std::optional<mesh::Cursor> take_place(const std::string& name, const std::string& owner);
+  void replace_closed(const std::string& name, const std::string& owner);
   void expire();
   bool note_lag(Session& session, mesh::Cursor received);
   void select_due_changes();
@@ -82,8 +87,9 @@ class Places {
   bool has_inherited_ = false;
   std::size_t vacancies_max_ = 0;  // P5 ends when the record has this many
 
-  std::deque<Closed> closed_;                                    // oldest first
-  std::set<std::pair<std::string, std::uint64_t>> replaceable_;  // their names in the record
+  std::deque<Closed> closed_;  // oldest first
+  // Their subscriptions in the record: the name, the owner and the subscriber.
+  std::set<std::tuple<std::string, std::optional<std::string>, std::uint64_t>> replaceable_;
 
   boost::asio::steady_timer timer_;
   TurnClock::time_point round_began_;
