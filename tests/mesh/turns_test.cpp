@@ -131,5 +131,16 @@ TEST_F(MeshTurns, ExpiryWaitsForWatchesThatAreBehind) {
   EXPECT_GT(a.count_keys(), 0U);
 }
 
+TEST_F(MeshTurns, ValuesThatArriveTogetherCauseOneSignal) {
+  Mesh a = start_on(context, options());
+  std::size_t signals = 0;
+  const Subscription arrivals = a.subscribe_to_arrivals([&] { ++signals; });
+  for (std::size_t batch = 1; batch <= 2; ++batch) {
+    for (const char* topic : {"t", "u", "t"}) a.async_publish(topic, "value", {});
+    while (a.length(all_topics) < 3 * batch) context.run_one();
+    EXPECT_EQ(signals, batch);
+  }
+}
+
 }  // namespace
 }  // namespace bruit::mesh

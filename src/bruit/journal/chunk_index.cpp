@@ -5,11 +5,14 @@
 namespace bruit::journal {
 
 void ChunkIndex::Pieces::add(std::uint64_t stream, std::uint64_t item, std::uint64_t chunk) {
+  const auto extends = [&](Piece& piece) {
+    if (piece.stream != stream || piece.chunk != chunk || piece.end != item) return false;
+    ++piece.end;
+    return true;
+  };
+  if (!pieces_.empty() && extends(pieces_.back())) return;
   const auto [latest, is_new] = latest_.try_emplace(stream, 0);
-  if (!is_new && pieces_[latest->second].chunk == chunk && pieces_[latest->second].end == item) {
-    ++pieces_[latest->second].end;
-    return;
-  }
+  if (!is_new && extends(pieces_[latest->second])) return;
   latest->second = pieces_.size();
   pieces_.push_back({stream, item, item + 1, chunk});
 }

@@ -168,6 +168,9 @@ class Contents::Stager {
     Encoder& chunk = contents_.chunk_;
     chunk.clear();
     WallTime previous = 0;
+    std::optional<core::Origin> origin;  // of the present run of entries
+    std::uint64_t id = 0;
+    std::uint64_t first_retained = 0;
     const auto end_chunk = [&] {
       rows_.put(Table::chunks, change_.next_chunk++, chunk.bytes());
       chunk.clear();
@@ -175,11 +178,14 @@ class Contents::Stager {
     };
     for (std::size_t i = 0; i < transaction.records.size() + transaction.borrowed.size(); ++i) {
       const BorrowedRecord record = record_at(transaction, i);
-      const std::uint64_t id = id_of(record.origin);
-      // The log may have dropped an entry while it waited for this transaction.
-      if (record.sequence < row_of(id).first || std::ranges::binary_search(change_.expired, id)) {
-        continue;
+      if (origin != record.origin) {
+        origin = record.origin;
+        id = id_of(record.origin);
+        first_retained =
+            std::ranges::binary_search(change_.expired, id) ? whole_stream : row_of(id).first;
       }
+      // The log may have dropped an entry while it waited for this transaction.
+      if (record.sequence < first_retained) continue;
       const WallTime born = i < transaction.ages.size() ? time_of(transaction.ages[i]) : now_;
       if (chunk.bytes().empty()) chunk.number(chunk_of_entries);
       write(chunk, {id, record.sequence, born, record.value}, std::exchange(previous, born));

@@ -152,6 +152,7 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   WaitScope wait_scope_;                          // of the waits that name no first value
   std::vector<std::shared_ptr<Reader>> readers_;  // of the feed
   Watches watches_;
+  std::optional<core::Time> queued_at_;  // of the first publish since the latest settle
   std::uint64_t pumped_end_ = 0;
   core::Time expiry_ran_at_{};  // the latest turn in which it was not paused
   std::vector<Leaver> leavers_;

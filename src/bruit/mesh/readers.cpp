@@ -27,6 +27,7 @@ std::size_t InlineReader::pump(const TopicFeed& feed, std::size_t limit) {
          (reader.watch ? reader.watch->next(reader.on_key_event)
                        : feed.next(reader.place, reader.on_value, reader.on_gap))) {
     ++steps;
+    if (reader.is_signal) feed.skip_to_end(reader.place);
   }
   return steps;
 }

@@ -27,6 +27,7 @@ struct ReaderSetup {
   // In place of the three above.
   std::unique_ptr<KeyWatch> watch{};
   OnKeyEvent on_key_event{};
+  bool is_signal = false;  // An inline reader skips all that has arrived after its first item.
 };
 
 class Reader {

@@ -94,7 +94,8 @@ void TopicFeed::forget_dropped_items() {
     --space_lengths_[topic->second.space];
     const std::uint64_t oldest = topic->second.positions.pop();
     BRUIT_CHECK(oldest == first_);
-    drops_.add(topic->first, oldest);
+    // The record has only the latest drop of a topic, so one call serves for a run.
+    if (first_ + 1 == feed_.first() || topic_of_[0] != topic) drops_.add(topic->first, oldest);
     if (!topic->second.positions.empty()) continue;
     if (names_) names_->erase(name_of(*topic));
     topics_.erase(topics_.find(topic->first));
@@ -284,6 +285,35 @@ void TopicFeed::pass_value(std::uint64_t position, const OnValue& on_value) cons
             entry.origin.incarnation, entry.sequence, item.is_history, value.space});
 }
 
+// Passes up to `limit` adjacent values of one topic, if the reader is at one that it selects.
+// Returns their number. It follows next(), so the reader's position is retained.
+std::size_t TopicFeed::pass_run(Place& place, std::size_t limit, const OnValue& on_value) const {
+  const std::uint64_t first = place.position;
+  const bool is_of_this_run = first >= feed_.runs().back().first;
+  if (!on_value || !is_of_this_run || first >= end_of(place) || !selects(place, first)) return 0;
+  const Topics::value_type* const topic = topic_of_[static_cast<std::size_t>(first - first_)];
+  if (topic == nullptr) return 0;
+  const std::uint64_t run = feed_.runs().back().number;
+  const std::size_t label_size = topic->first.size();
+  const std::size_t topic_size = name_of(*topic).second.size();
+  const std::uint64_t end = first + std::min<std::uint64_t>(limit, end_of(place) - first);
+  for (std::uint64_t& at = place.position; at < end; ++at) {
+    if (topic_of_[static_cast<std::size_t>(at - first_)] != topic || hides(place, at)) break;
+    const core::Feed::Item& item = feed_.at(at);
+    const core::Entry& entry = *item.entry();
+    const std::string_view bytes = entry.value.bytes();
+    on_value({{run, at},
+              bytes.substr(label_size - topic_size, topic_size),
+              bytes.substr(label_size),
+              entry.origin.node.bits(),
+              entry.origin.incarnation,
+              entry.sequence,
+              item.is_history,
+              topic->second.space});
+  }
+  return static_cast<std::size_t>(place.position - first);
+}
+
 bool TopicFeed::next(Place& place, const OnValue& on_value, const OnGap& on_gap) const {
   if (const auto missed = take_missed(place)) {
     if (on_gap) on_gap(*missed);
@@ -342,7 +372,10 @@ Cursor TopicFeed::read(std::string_view topic, const ReadOptions& options, const
   Place place = open(topic, options);
   if (place.end < first_) return options.after;
   if (on_value) prefetch(place, options.limit, false);
-  for (std::size_t left = options.limit; left > 0 && next(place, on_value, on_gap);) --left;
+  for (std::size_t left = options.limit; left > 0 && next(place, on_value, on_gap);) {
+    --left;
+    left -= pass_run(place, left, on_value);
+  }
   return cursor_at(place.position - 1);
 }
 

@@ -1,6 +1,7 @@
 // TopicFeed: an index by topic of a core::Feed, and the reading of one topic.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -55,6 +56,7 @@ class TopicFeed {
   // there is none; `place` is then at the end. Logarithmic in the size of the topic. Adjacent gaps
   // are passed as one.
   bool next(Place& place, const OnValue& on_value, const OnGap& on_gap) const;
+  void skip_to_end(Place& place) const { place.position = std::max(place.position, end_of(place)); }
 
   // These are the calls of Mesh.
   Cursor read(std::string_view topic, const ReadOptions& options, const OnValue& on_value,
@@ -92,6 +94,7 @@ class TopicFeed {
   std::uint64_t end_of_gaps(const Place& place, std::uint64_t position) const;
   void prefetch(const Place& place, std::size_t count, bool is_reversed) const;
   void pass_value(std::uint64_t position, const OnValue& on_value) const;
+  std::size_t pass_run(Place& place, std::size_t limit, const OnValue& on_value) const;
   bool previous(Place& place, const OnValue& on_value, const OnGap& on_gap) const;
   Cursor read_reversed(Place place, std::size_t limit, const OnValue& on_value,
                        const OnGap& on_gap) const;

@@ -1,6 +1,7 @@
 // The writer of RESP2 and RESP3.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <concepts>
@@ -30,9 +31,11 @@ class Writer {
   void error(std::string_view text) { line('-', one_line(text)); }
   void integer(std::size_t number) { header(':', number); }
   void signed_integer(std::int64_t number) { header(':', number); }
-  void bulk(std::string_view bytes) {
-    header('$', bytes.size());
-    output_.append(bytes).append("\r\n", 2);
+  void bulk(std::string_view bytes) { put_bulks("", bytes); }
+  // The push of a message on a channel.
+  void message(std::string_view channel, std::string_view bytes) {
+    constexpr std::string_view array = "*3\r\n$7\r\nmessage\r\n", push = ">3\r\n$7\r\nmessage\r\n";
+    put_bulks(is_resp3_ ? push : array, channel, bytes);
   }
   // Text that a client should print as it is.
   void verbatim(std::string_view text) {
@@ -56,6 +59,24 @@ class Writer {
   }
 
  private:
+  // It grows the output once, so no argument may refer to the output.
+  template <std::same_as<std::string_view>... Items>
+  void put_bulks(std::string_view head, Items... items) {
+    constexpr std::size_t digits_max = 20, framing = 5;
+    const std::size_t before = output_.size();
+    const std::size_t size_max =
+        before + head.size() + ((items.size() + digits_max + framing) + ...);
+    output_.resize_and_overwrite(size_max, [&](char* text, std::size_t) {
+      char* end = std::ranges::copy(head, text + before).out;
+      const auto put = [&end](std::string_view item) {
+        *end++ = '$';
+        end = std::copy_n("\r\n", 2, std::to_chars(end, end + digits_max, item.size()).ptr);
+        end = std::copy_n("\r\n", 2, std::ranges::copy(item, end).out);
+      };
+      (put(items), ...);
+      return static_cast<std::size_t>(end - text);
+    });
+  }
   void line(char type, std::string_view text) {
     output_.append(1, type).append(text).append("\r\n", 2);
   }

@@ -2,6 +2,7 @@
 
 #include "bruit/core/coverage_mark.h"
 #include "bruit/core/mix.h"
+#include "bruit/core/prefetch.h"
 
 namespace bruit::core::anti_entropy {
 
@@ -22,6 +23,7 @@ Store::Store(const Retention& retention, bool writes_checkpoints, Effects& effec
       effects_(effects) {}
 
 const Store::Slot* Store::find(const Origin& origin) const {
+  if (is_advancing(origin)) return advancing_;
   const auto found = rows_.find(origin);
   return found == rows_.end() ? nullptr : &*found;
 }
@@ -29,6 +31,16 @@ const Store::Slot* Store::find(const Origin& origin) const {
 std::uint64_t Store::count_of(const Origin& origin) const {
   const Slot* slot = find(origin);
   return slot != nullptr ? slot->second.count : 0;
+}
+
+std::uint64_t Store::digest() const {
+  if (advancing_ == nullptr) return digest_;
+  return digest_ + digest_term(advancing_->first, advancing_->second.count);
+}
+
+std::uint64_t Store::range_digest() const {
+  if (advancing_ == nullptr) return range_digest_;
+  return range_digest_ + range_term(advancing_->first, advancing_->second);
 }
 
 // --- R1 Accept, R2 Skip, R4 Link ---
@@ -55,6 +67,7 @@ bool Store::has_reached(const Origin& origin, const OriginLink& link) const {
 
 // The caller raises the count of a new row above zero.
 Store::Slot& Store::slot_for(const Origin& origin, const OriginLink& link) {
+  if (is_advancing(origin)) return *advancing_;
   const auto [slot, is_new] = rows_.try_emplace(origin);
   if (is_new) slot->second.link = link;
   return *slot;
@@ -132,11 +145,13 @@ std::uint64_t Store::hold(Slot& slot, const Item& item, std::uint64_t checksum) 
 void Store::advance(Slot& slot, std::uint64_t count, std::uint64_t checksum, Time born) {
   auto& [origin, row] = slot;
   BRUIT_CHECK(count >= row.count && count > 0);
-  digest_ += digest_term(origin, count) - digest_term(origin, row.count);
-  range_digest_ -= range_term(origin, row);
+  if (advancing_ != &slot) {
+    digest_ = digest() - digest_term(origin, row.count);
+    range_digest_ = range_digest() - range_term(origin, row);
+    advancing_ = &slot;
+  }
   row.count = count;
   row.checksum = checksum;
-  range_digest_ += range_term(origin, row);
   row.newest = std::max(row.newest, born);
   mark_unstored(slot);
 }
@@ -190,7 +205,7 @@ void Store::create_notice(NodeId node, std::uint64_t ours, std::uint64_t theirs,
 // --- R7 Keep ---
 
 void Store::keep(const Origin& origin, std::uint64_t end) {
-  Slot& slot = *rows_.find(origin);
+  Slot& slot = is_advancing(origin) ? *advancing_ : *rows_.find(origin);
   Row& row = slot.second;
   BRUIT_CHECK(end <= row.count);
   if (end <= row.published) return;
@@ -238,6 +253,9 @@ Time Store::trim(Time now) {
     is_blocked_ = oldest.sequence >= row.confirmed && oldest.sequence < row.published;
     if (is_blocked_) break;
     BRUIT_MARK("rounds.R7.drops-an-entry");
+    // The oldest values have left the processor's caches, and each has its size before its bytes.
+    constexpr std::size_t ahead = 8;
+    if (row.held.size() > ahead) prefetch_line(row.held[ahead].value.bytes().data() - 1);
     bytes_ -= log_bytes(oldest.value);
     effects_.dropped.push_back(row.held.pop());
     arrival_.pop();

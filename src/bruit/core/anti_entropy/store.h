@@ -84,8 +84,8 @@ class Store {
   // The rows that changed in this period or the one before, and those with kept entries.
   std::span<Slot* const> recent_rows() const { return recent_; }
   std::span<Slot* const> keeping_rows() const { return keeping_; }
-  std::uint64_t digest() const { return digest_; }
-  std::uint64_t range_digest() const { return range_digest_; }  // of all rows
+  std::uint64_t digest() const;
+  std::uint64_t range_digest() const;  // of all rows
   std::uint64_t notices_created() const { return notices_created_; }
 
   std::size_t size() const { return arrival_.size(); }
@@ -98,6 +98,9 @@ class Store {
   void check_invariants() const;
 
  private:
+  bool is_advancing(const Origin& origin) const {
+    return advancing_ != nullptr && advancing_->first == origin;
+  }
   bool has_reached(const Origin& origin, const OriginLink& link) const;
   Slot& slot_for(const Origin& origin, const OriginLink& link);
   bool try_accept(const Item& item);
@@ -123,7 +126,10 @@ class Store {
   WaitingRoom waiting_;
   std::size_t bytes_ = 0;       // of all held entries
   std::size_t kept_bytes_ = 0;  // of the held entries from `confirmed` until `published`
-  std::uint64_t digest_ = 0, range_digest_ = 0;
+  // The row that has advanced last, or null. Entries come in runs of one origin, and a run costs
+  // one lookup and one update of the digests.
+  Slot* advancing_ = nullptr;
+  std::uint64_t digest_ = 0, range_digest_ = 0;  // of all rows but that one
   std::uint64_t notices_created_ = 0;
   bool is_blocked_ = false;
 

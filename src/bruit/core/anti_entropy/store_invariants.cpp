@@ -57,7 +57,7 @@ void Store::check_invariants() const {
     bytes += held_bytes(row, 0, row.count);
     kept_bytes += held_bytes(row, row.confirmed, row.published);
   }
-  BRUIT_CHECK(digest == digest_ && range_digest == range_digest_);
+  BRUIT_CHECK(digest == this->digest() && range_digest == this->range_digest());
   BRUIT_CHECK(bytes == bytes_ && kept_bytes == kept_bytes_);
   BRUIT_CHECK(lists_exactly(keeping_, rows_, std::mem_fn(&Row::has_kept_entries)));
   BRUIT_CHECK(lists_exactly(recent_, rows_, [](const Row& row) { return row.changed_in != 0; }));

@@ -114,6 +114,7 @@ void Feed::append(Item item) {
   bytes_ += feed_bytes(item);
   if (item.entry() != nullptr) ++entries_;
   items_.push_back(std::move(item));
+  ++end_;
 }
 
 Time Feed::trim(Time now) {
@@ -185,12 +186,8 @@ std::optional<Feed::Event> Feed::next(Reader& reader) const {
   return std::nullopt;
 }
 
-const Feed::Item& Feed::at(std::uint64_t position) const {
-  BRUIT_CHECK(position >= first_ && position < end());
-  return items_[static_cast<std::size_t>(position - first_)];
-}
-
 Cursor Feed::cursor_at(std::uint64_t position) const {
+  if (position >= runs_.back().first) return {runs_.back().number, position};
   const auto later = std::ranges::upper_bound(runs_, position, {}, &Run::first);
   return {(later == runs_.begin() ? later : std::prev(later))->number, position};
 }

@@ -28,6 +28,7 @@
 #include <variant>
 #include <vector>
 
+#include "bruit/core/check.h"
 #include "bruit/core/entry.h"
 #include "bruit/core/feed/cursor.h"
 #include "bruit/core/retention.h"
@@ -113,9 +114,12 @@ class Feed {
 
   // The retained positions are those from first() until before end().
   std::uint64_t first() const { return first_; }
-  std::uint64_t end() const { return first_ + items_.size(); }
+  std::uint64_t end() const { return end_; }
   // Takes constant time. `position` is retained.
-  const Item& at(std::uint64_t position) const;
+  const Item& at(std::uint64_t position) const {
+    BRUIT_CHECK(position >= first_ && position < end_);
+    return items_[static_cast<std::size_t>(position - first_)];
+  }
   // `position` is retained or first() - 1. Logarithmic in the number of runs.
   Cursor cursor_at(std::uint64_t position) const;
   // Return the first retained position whose cursor is at least, or above, `cursor`; or end().
@@ -141,6 +145,7 @@ class Feed {
   std::vector<Run> runs_;
   std::uint64_t first_;
   std::deque<Item> items_;
+  std::uint64_t end_ = first_ + items_.size();  // always, because the size of a deque is slow
   std::size_t bytes_ = 0;
   std::size_t entries_ = 0;          // the items that are not gaps
   std::uint64_t only_history_from_;  // all dropped items from this position on were history

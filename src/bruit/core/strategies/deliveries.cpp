@@ -46,7 +46,9 @@ void Deliveries::carry_out(anti_entropy::Effects& effects, Time now, Outbox& out
     outbox.gap_ages.push_back(effects.gap_ages[i]);
   }
   for (; next < effects.accepted.size(); ++next) deliver(effects.accepted[next], now, outbox);
-  for (const Value& value : effects.dropped) known_.erase_copy(value);
+  if (equal_are_one_) {
+    for (const Value& value : effects.dropped) known_.erase_copy(value);
+  }
   if (effects.checkpoint_due && writes_checkpoints_) outbox.checkpoint_due = true;
   effects.accepted.clear();
   effects.gaps.clear();

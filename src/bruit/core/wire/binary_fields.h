@@ -1,11 +1,15 @@
 // Fields to bytes and back: what BinaryCodec (binary_codec.h, which has the form) is made of.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <bit>
 #include <concepts>
 #include <cstdint>
+#include <cstring>
 #include <limits>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -40,16 +44,8 @@ class BinaryWriter {
   void byte(std::uint64_t byte) { out_ += static_cast<char>(byte); }
 
   void write(std::uint64_t number) {
-    const auto bits = static_cast<unsigned>(std::bit_width(number | 1));
-    const unsigned more = bits > 56 ? 8 : (bits - 1) / 7;  // bytes after the first
-    if (more == 8) {
-      byte(0);
-    } else {
-      number = number << (more + 1) | std::uint64_t{1} << more;
-      byte(number);
-      number >>= 8;
-    }
-    for (unsigned i = 0; i < more; ++i, number >>= 8) byte(number);
+    std::array<char, number_size_max> bytes{};
+    out_.append(bytes.data(), put(bytes.data(), number));
   }
 
   void fixed(std::uint64_t number, std::size_t size) {
@@ -66,6 +62,23 @@ class BinaryWriter {
   }
 
  private:
+  static constexpr std::size_t number_size_max = 9;
+  static_assert(std::endian::native == std::endian::little);
+
+  // Returns the end of the number. It may overwrite number_size_max bytes.
+  static char* put(char* to, std::uint64_t number) {
+    const auto bits = static_cast<unsigned>(std::bit_width(number | 1));
+    const unsigned size = std::min((bits + 6) / 7, unsigned{number_size_max});
+    const bool is_long = size == number_size_max;
+    if (!is_long) number = (number << 1 | 1) << (size - 1);
+    *to = 0;
+    std::memcpy(is_long ? to + 1 : to, &number, sizeof number);
+    return to + size;
+  }
+  static std::uint64_t with_sign_last(std::uint64_t number) {
+    return number << 1 ^ (number >> 63 != 0 ? ~std::uint64_t{0} : 0);
+  }
+
   template <Described T>
   void write_fields(const T& part, std::size_t present, std::size_t& bit) {
     for_each_field(part, [&](std::string_view, const auto& field) {
@@ -101,9 +114,7 @@ class BinaryWriter {
 
   void write(bool) {}  // its bit says it
   void write(std::uint32_t number) { write(std::uint64_t{number}); }
-  void write_signed(std::uint64_t number) {
-    write(number << 1 ^ (number >> 63 != 0 ? ~std::uint64_t{0} : 0));
-  }
+  void write_signed(std::uint64_t number) { write(with_sign_last(number)); }
   void write(Duration duration) { write_signed(static_cast<std::uint64_t>(duration.count())); }
   void write(Time time) {
     const auto since = static_cast<std::uint64_t>(time.time_since_epoch().count());
@@ -139,10 +150,22 @@ class BinaryWriter {
       write(first->entry.sequence);
       if (first->entry.sequence == 0) write(first->link);
       write(static_cast<std::uint64_t>(last - first));
-      for (; first != last; ++first) {
-        write(first->age);
-        write(first->entry.value.bytes());
+      write_run({first, last});
+    });
+  }
+  // It grows the output once.
+  void write_run(std::span<const AgedEntry> run) {
+    const std::size_t before = out_.size();
+    std::size_t size_max = before + run.size() * 2 * number_size_max;
+    for (const AgedEntry& aged : run) size_max += aged.entry.value.bytes().size();
+    out_.resize_and_overwrite(size_max, [&](char* bytes, std::size_t) {
+      char* end = bytes + before;
+      for (const AgedEntry& aged : run) {
+        const std::string_view value = aged.entry.value.bytes();
+        end = put(end, with_sign_last(static_cast<std::uint64_t>(aged.age.count())));
+        end = std::ranges::copy(value, put(end, value.size())).out;
       }
+      return static_cast<std::size_t>(end - bytes);
     });
   }
 
@@ -189,6 +212,12 @@ class BinaryReader {
   }
 
   void read(std::uint64_t& number) {
+    if (rest_.size() >= sizeof number && rest_.front() != 0) {
+      std::memcpy(&number, rest_.data(), sizeof number);
+      const int size = std::countr_zero(number) + 1;
+      number = number << (64 - 8 * size) >> (64 - 7 * size);
+      return rest_.remove_prefix(static_cast<std::size_t>(size));
+    }
     const std::uint8_t first = byte();
     const auto more = static_cast<unsigned>(std::countr_zero(first));  // 8 if it is zero
     number = fixed(more);
@@ -272,7 +301,9 @@ class BinaryReader {
       read(sequence);
       OriginLink link;
       if (sequence == 0) read(link);
-      for (std::uint64_t left = read_count(); left > 0 && wrong_.empty(); --left) {
+      std::uint64_t left = read_count();
+      if (entries.size() + left > entries.capacity()) entries.reserve(2 * entries.size() + left);
+      for (; left > 0 && wrong_.empty(); --left) {
         Duration age{};
         read(age);
         entries.push_back({{origin, sequence++, Value(take(read_count()))}, age, link});

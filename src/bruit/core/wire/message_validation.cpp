@@ -44,7 +44,13 @@ class Validator {
   }
   void check(const std::vector<AgedEntry>& entries) {
     // The kernel clamps ages, so that no wrong clock causes a refusal.
-    for (const AgedEntry& aged : entries) check(aged.entry.origin, aged.entry.sequence, "entries");
+    const Origin* checked = nullptr;
+    for (const AgedEntry& aged : entries) {
+      const Entry& entry = aged.entry;
+      if (checked != nullptr && entry.origin == *checked && entry.sequence < count_max) continue;
+      check(entry.origin, entry.sequence, "entries");
+      checked = &entry.origin;
+    }
   }
   void check(const Entries& entries) {
     if (entries) check(*entries);

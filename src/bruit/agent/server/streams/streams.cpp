@@ -196,10 +196,12 @@ void Streams::wake_readers() {
   if (blocked_.empty()) return;
   std::unordered_set<const SessionIndex::mapped_type*> groups;
   bool has_gap = false;
+  std::string_view previous;  // No topic is empty.
   const mesh::Cursor quiet_until = examined_;
   examined_ = server_.mesh().read(
       mesh::all_topics, {.after = examined_, .space = mesh::all_spaces},
       [&](const mesh::Value& value) {
+        if (std::exchange(previous, value.topic) == value.topic) return;
         const auto found = blocked_.find(value.topic);
         if (found != blocked_.end()) groups.insert(&found->second);
       },

@@ -33,7 +33,7 @@ class Follower {
   Follower(const RoundsOptions& options, const anti_entropy::Store& store, Peers& peers)
       : options_(options), store_(store), peers_(peers) {}
 
-  void add(const Item& item, Time now);
+  void add(std::span<const Item> items, Time now);
   // The node has accepted entries that it will not gather, so it expects a scatter that agrees.
   void expect_agreement(Duration within, Time now);
   // Forgets the schedule. A new root gets back the entries that its former hub may lack.

@@ -39,8 +39,8 @@ class Hub {
   Hub(const RoundsOptions& options, const anti_entropy::Store& store, Peers& peers);
 
   Plan plan() const;
-  // Queues an entry for the next scatter. `is_repair`: it came by an exchange.
-  void add(const Item& item, bool is_repair, Time now);
+  // Queues entries for the next scatter. `is_repair`: they came by an exchange.
+  void add(std::span<const Item> items, bool is_repair, Time now);
   // Has a scatter sent shortly, so that followers learn of a backlog from its digest.
   void flush_soon(Time now);
   void on_gather(NodeId from, const Gather& gather, bool brought_news, Time now);
@@ -54,6 +54,7 @@ class Hub {
 
  private:
   Plan plan_for_budget(const Hop& hop) const;
+  void keep_budget(Time born, std::int64_t hops, Time now);
   void skip_round();
   void account_for_median(Time now);
   void expect_ack(NodeId node, Time now);
