@@ -21,6 +21,9 @@ constexpr std::size_t read_size_min = 4 << 10;
 constexpr std::size_t read_size_max = 256 << 10;
 // Small frames share a chunk, and thus a TLS record and a system call.
 constexpr std::size_t chunk_size = 64 << 10;
+// A frame of this size fills a TLS record by itself, so it is not copied into a chunk unless it has
+// to wait.
+constexpr std::size_t large_frame_size = 16 << 10;
 
 }  // namespace
 
@@ -61,6 +64,7 @@ void Connection::adopt(Tcp::socket socket) {
   boost::system::error_code ignored;
   ::fcntl(socket_.native_handle(), F_SETFD, FD_CLOEXEC);
   socket_.set_option(Tcp::no_delay(true), ignored);
+  socket_.non_blocking(true, ignored);
 #ifdef TCP_NOTSENT_LOWAT
   // The kernel would otherwise buffer megabytes of one lane, which the other cannot overtake.
   const int unsent_bytes_max = limits::message_bytes;
@@ -145,14 +149,26 @@ bool Connection::is_full(Lane lane) const {
   return queues_[static_cast<std::size_t>(lane)].bytes >= limits::send_queue_bytes;
 }
 
-void Connection::send(std::string_view frame, Lane lane) {
-  if (is_full(lane)) return;
-  Queue& queue = queues_[static_cast<std::size_t>(lane)];
+void Connection::enqueue(std::string_view frame, Queue& queue) {
   std::deque<std::string>& chunks = queue.chunks;
   if (chunks.empty() || chunks.back().size() + frame.size() > chunk_size) chunks.emplace_back();
   const std::size_t size_before = chunks.back().size();
   put_frame(chunks.back(), frame);
   queue.bytes += chunks.back().size() - size_before;
+}
+
+void Connection::send(std::string_view frame, Lane lane) {
+  if (is_full(lane)) return;
+  const bool is_large = frame.size() >= large_frame_size;
+  if (is_large) flush();
+  if (is_large && outgoing_.empty() && socket_.is_open()) {
+    std::string length;
+    put_frame_length(length, frame.size());
+    tls_.send(std::move(length), frame);
+    write();
+  } else {
+    enqueue(frame, queues_[static_cast<std::size_t>(lane)]);
+  }
   unacknowledged_since_.reset();
   if (frame.empty()) return;
   active_at_ = clock_now();
@@ -172,28 +188,49 @@ std::string Connection::take_chunk() {
   return chunk;
 }
 
+// Afterwards the lanes are empty, unless `outgoing_` is being written.
 void Connection::flush() {
   if (!outgoing_.empty() || !socket_.is_open()) return;
-  for (std::size_t bytes = 0; bytes < limits::message_bytes;) {
-    const std::string chunk = take_chunk();
-    if (chunk.empty()) break;
-    tls_.send(chunk);  // after a failure the peer sends nothing, and the connection stalls
-    bytes += chunk.size();
-  }
+  do {
+    for (std::size_t bytes = 0; bytes < limits::message_bytes;) {
+      const std::string chunk = take_chunk();
+      if (chunk.empty()) break;
+      tls_.send(chunk);  // after a failure the peer sends nothing, and the connection stalls
+      bytes += chunk.size();
+    }
+  } while (write());
+}
+
+// Returns whether there was encrypted output, and the socket has taken all of it. An error recurs
+// in the asynchronous write, which reports it.
+bool Connection::write() {
   tls_.take_output(outgoing_);
-  if (outgoing_.empty()) return;
+  if (outgoing_.empty()) return false;
   if (!first_written_at_) first_written_at_ = clock_now();
+  boost::system::error_code ignored;
+  const std::size_t taken = socket_.write_some(boost::asio::buffer(outgoing_), ignored);
+  if (taken == outgoing_.size()) {
+    end_write();
+    return true;
+  }
   const auto all_at_once = [](const boost::system::error_code& error, std::size_t) {
     return error ? 0 : frame_size_max;
   };
-  boost::asio::async_write(socket_, boost::asio::buffer(outgoing_), all_at_once,
+  boost::asio::async_write(socket_, boost::asio::buffer(outgoing_) + taken, all_at_once,
                            [self = shared_from_this()](const boost::system::error_code& error,
                                                        std::size_t) { self->on_written(error); });
+  return false;
+}
+
+// A hub's next connection gets a large buffer from the allocator while that is still in the cache.
+void Connection::end_write() {
+  written_ += outgoing_.size();
+  outgoing_.clear();
+  if (outgoing_.capacity() > chunk_size) outgoing_.shrink_to_fit();
 }
 
 void Connection::on_written(const boost::system::error_code& error) {
-  written_ += outgoing_.size();
-  outgoing_.clear();
+  end_write();
   if (error) fail(Failure::broken, error.message());
   flush();
 }

@@ -45,7 +45,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void adopt(Tcp::socket socket);
   void close();
 
-  // Queues a frame, unless its lane is_full(). Requires is_secured().
+  // Queues a frame, unless its lane is_full(). A large one may leave at once. Requires
+  // is_secured().
   void send(std::string_view frame, Lane lane);
   bool is_full(Lane lane) const;
   // Starts to write what is queued.
@@ -78,6 +79,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   };
 
   std::string take_chunk();
+  void enqueue(std::string_view frame, Queue& queue);
+  bool write();
+  void end_write();
   void read();
   void on_read(std::size_t size);
   void take_frames(bool has_new_plain, core::Time now);

@@ -13,8 +13,12 @@ constexpr std::size_t reserved_size = 8;
 
 }  // namespace
 
+void put_frame_length(std::string& out, std::size_t size) {
+  put_number(out, size, frame_length_size);
+}
+
 void put_frame(std::string& out, std::string_view payload) {
-  put_number(out, payload.size(), frame_length_size);
+  put_frame_length(out, payload.size());
   out += payload;
 }
 

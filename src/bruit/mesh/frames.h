@@ -29,6 +29,7 @@ inline constexpr std::size_t hello_size_max = 4096;
 // Far above limits::message_bytes, because a message also carries a version vector.
 inline constexpr std::size_t frame_size_max = std::size_t{16} << 20;
 
+void put_frame_length(std::string& out, std::size_t size);
 void put_frame(std::string& out, std::string_view payload);
 
 // Splits a stream into frames. Its memory follows the bytes that arrived, not the announced length.
@@ -63,7 +64,7 @@ std::optional<Hello> decode_hello(std::string_view bytes);
 
 // Why a connection is refused: the counter to raise, and the cause with its remedy.
 struct Refusal {
-  std::uint64_t Counters::* counter;
+  std::uint64_t Counters::*counter;
   std::string text;
 };
 

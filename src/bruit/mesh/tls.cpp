@@ -154,17 +154,40 @@ bool TlsSession::receive(std::string_view bytes, std::string& plain) {
       return false;
     }
   }
-  std::array<char, SSL3_RT_MAX_PLAIN_LENGTH> record;
-  std::size_t size = 0;
-  while (SSL_read_ex(ssl, record.data(), record.size(), &size) == 1)
-    plain.append(record.data(), size);
-  return is_waiting(0);
+  // A further call without input would cost a third as much as a small record.
+  for (int result = 1; !input_.empty() || SSL_has_pending(ssl) == 1;) {
+    // A connection with only small records keeps a small buffer.
+    constexpr std::size_t room_min = 1024;
+    const std::size_t before = plain.size();
+    const std::size_t room = std::clamp<std::size_t>(std::max(input_.size(), before), room_min,
+                                                     SSL3_RT_MAX_PLAIN_LENGTH);
+    plain.resize_and_overwrite(before + room, [&](char* text, std::size_t) {
+      std::size_t size = 0;
+      result = SSL_read_ex(ssl, text + before, room, &size);
+      return result == 1 ? before + size : before;
+    });
+    if (result != 1) return is_waiting(0);
+  }
+  return true;
 }
 
-bool TlsSession::send(std::string_view plain) {
+bool TlsSession::send(std::string head, std::string_view plain) {
+  // OpenSSL copies each record to a few bytes after the start of a page. That is slow for a source
+  // at the start of a page (see core/value.cpp), where a large buffer and all its records begin.
+  if (plain.size() >= SSL3_RT_MAX_PLAIN_LENGTH) {
+    constexpr std::size_t shift = 128;
+    head += plain.substr(0, shift);
+    plain.remove_prefix(shift);
+  }
+  constexpr std::size_t record_overhead = 22;
+  const std::size_t records = plain.size() / SSL3_RT_MAX_PLAIN_LENGTH + 2;
+  output_.reserve(output_.size() + head.size() + plain.size() + records * record_overhead);
   ERR_clear_error();
-  std::size_t size = 0;
-  return plain.empty() || SSL_write_ex(ssl_.get(), plain.data(), plain.size(), &size) == 1;
+  const auto write = [this](std::string_view bytes) {
+    std::size_t size = 0;
+    return bytes.empty() || SSL_write_ex(ssl_.get(), bytes.data(), bytes.size(), &size) == 1;
+  };
+  return write(head) && write(plain);
 }
 
 void TlsSession::take_output(std::string& bytes) {

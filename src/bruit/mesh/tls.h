@@ -40,8 +40,10 @@ class TlsSession {
   // Takes bytes from the peer, advances the handshake, and appends what they decrypt to to `plain`.
   // A client starts with no bytes. Returns false if the session has failed or ended.
   bool receive(std::string_view bytes, std::string& plain);
-  // Requires is_established(). Returns false if the session has failed.
-  bool send(std::string_view plain);
+  // Sends `head` and then `plain`. Requires is_established(). Returns false if the session has
+  // failed.
+  bool send(std::string head, std::string_view plain);
+  bool send(std::string_view plain) { return send({}, plain); }
   // Appends the bytes for the peer to `bytes`.
   void take_output(std::string& bytes);
 
