@@ -1,4 +1,4 @@
-// Follower: how a node gets its entries to its hub, rules F4, F5, F7 and F9 of rounds.h.
+// Follower: how a node gets its entries to its hub, rules F4, F5, F7, F9 and F11 of rounds.h.
 #pragma once
 
 #include "bruit/core/strategies/rounds/entry_queue.h"
@@ -65,11 +65,14 @@ class Follower {
 
   std::optional<Departure> departure_after(Time time) const;
   Time answer_due_for(Time sent_at) const;
+  bool confirm_omitted(std::uint64_t difference);
   void plan_gather(Time now);
   Time scheduled_gather(Time now) const;
   std::vector<Item> take_unsent(std::size_t bytes_max, Time now);
   template <typename Predicate>
   void remove_if(Predicate&& is_held);
+  template <typename Predicate>
+  void remove_sent_if(Predicate&& is_held);
 
   const RoundsOptions& options_;
   const anti_entropy::Store& store_;

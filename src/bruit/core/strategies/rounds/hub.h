@@ -1,4 +1,4 @@
-// Hub: what a node does for its followers, rules F1 to F3, F6, F7, F9 and F10 of rounds.h.
+// Hub: what a node does for its followers, rules F1 to F3, F6, F7 and F9 to F11 of rounds.h.
 //
 // A root sets the schedule of the rounds. Any other hub is a relay: it scatters when its own hub
 // answers, and has its followers gather just before it does.
