@@ -1,7 +1,9 @@
-// Rule F9, in virtual time: what an allowance of messages gains, and what it may cost.
+// Rules F9 and F12, in virtual time: what an allowance of messages gains, and what it may cost.
 #include "bruit/core/strategies/rounds/pace.h"
 
 #include <gtest/gtest.h>
+
+#include <ranges>
 
 #include "bruit/core/strategies/rounds/rounds.h"
 #include "core/rounds/test_cluster.h"
@@ -75,6 +77,32 @@ TEST(F9Pace, TheRoundTripBoundsTheMessagesOfSlowLinks) {
 
 TEST(F9Pace, TheBudgetRemainsTheUpperBound) {
   EXPECT_LE(measure(with_allowance(1, 5, 5ms), 200).slowest, 100ms);
+}
+
+TEST(F12Quiet, AValueWaitsForNothing) {
+  EXPECT_EQ(measure(with_allowance(4000, 3, 50us), 100).slowest, 2 * 50us);
+  EXPECT_EQ(measure(with_allowance(4000, 21, 50us), 100).slowest, 2 * 50us);
+}
+
+TEST(F12Quiet, ALongRoundTripAfterALoadDelaysNoValue) {
+  TestCluster cluster(with_allowance(4000, 11, 8ms));
+  for (const Duration latency : {Duration(8ms), Duration(50us)}) {
+    cluster.setup.latency = latency;
+    cluster.run_for(100ms);
+    for (Node& node : cluster.nodes) node.slowest = {};
+    for (int i = 0; i < 200; ++i, cluster.run_for(3ms)) cluster.publish(1 + i % 10);
+  }
+  EXPECT_EQ(std::ranges::max(cluster.nodes | std::views::transform(&Node::slowest)), 2 * 50us);
+}
+
+TEST(F12Quiet, EndsAtABurstAHighRateOrAQueue) {
+  const RoundsOptions options{.budget = {100ms, 100ms}, .message_allowance = 1000};
+  rounds::QuietAccount account;
+  Time now(1s);
+  EXPECT_TRUE(account.admits(options, 11, timing::quiet_burst, 1ms, now));
+  for (int i = 0; i < 100; ++i, now += 9ms) EXPECT_FALSE(account.admits(options, 11, 1, 1ms, now));
+  EXPECT_TRUE(account.admits(options, 11, 1, 1ms, now + 1s));
+  EXPECT_FALSE(account.admits(options, 11, 1, 30ms, now + 2s));
 }
 
 TEST(RoundsRoundTrip, IsUnknownUntilItIsMeasured) {
