@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -20,8 +21,10 @@ using DataDirectoryTest = JournalFileTest;
 // The only member of an open cluster. Destroying it is a crash.
 class Member {
  public:
-  explicit Member(const std::filesystem::path& path, core::Retention retention = {})
-      : directory({.path = path, .cluster = "shop", .retention = retention}, now_),
+  explicit Member(const std::filesystem::path& path, core::Retention retention = {},
+                  const char* vfs = nullptr)
+      : directory({.path = path, .cluster = "shop", .retention = retention, .file = {.vfs = vfs}},
+                  now_),
         restored(directory.take_restored()) {
     core::StrategyOptions options{.journal = restored.entries,
                                   .incarnation = restored.feed.runs().back().number,
@@ -126,6 +129,53 @@ TEST_F(DataDirectoryTest, TheFeedIsTrimmedWithTheLog) {
   const Member member(folder);
   EXPECT_EQ(member.restored.entries.size(), 2U);
   EXPECT_EQ(member.read(old), "!cd");
+}
+
+class FullLog : public JournalFileTest {
+ protected:
+  Member& restart() {
+    member.reset();
+    return member.emplace(folder, retention, disk.name());
+  }
+  void publish(int count) {
+    for (int i = 0; i < count; ++i) member->publish(std::string(128, 'x'));
+  }
+  std::size_t file_size() const { return disk.file(folder / DataDirectory::file_name).size(); }
+
+  const core::Retention retention{.bytes_max = 200 * (core::Retention::entry_overhead + 128)};
+  TestDisk disk;
+  std::optional<Member> member;
+};
+
+TEST_F(FullLog, ASmallTransactionWritesFewPages) {
+  restart();
+  publish(300);
+  disk.take_traffic();
+  publish(256);
+  EXPECT_LT(disk.take_traffic().bytes_written / 256, 4 * 4096U);
+}
+
+TEST_F(FullLog, ARestartFindsTheDeadChunksAndRestoresNoneOfThem) {
+  restart();
+  publish(300);
+  restart();
+  const std::size_t size = file_size();
+  for (int i = 0; i < 20; ++i) {
+    publish(40);
+    const core::Cursor last = member->last();
+    EXPECT_EQ(restart().read().size(), 200 * 128U);
+    EXPECT_EQ(member->last().position, last.position);
+  }
+  EXPECT_LE(file_size(), size + size / 4);
+}
+
+TEST_F(FullLog, AFeedThatHasPassedAllItsStoredItemsHasNoHole) {
+  restart();
+  publish(3);
+  for (int i = 0; i < 1000; ++i) member->restored.feed.append({core::Gap{}, {}});
+  publish(2);
+  const core::Cursor last = member->last();
+  EXPECT_EQ(restart().last().position, last.position);
 }
 
 // Writes a batch without entries, and returns the error.

@@ -64,6 +64,11 @@ std::uint64_t ChunkIndex::count_below(const Cut& cut) const {
   return count;
 }
 
+bool ChunkIndex::outlasts(const Cut& cut) const {
+  const auto found = streams_.find(cut.stream);
+  return found != streams_.end() && found->second.rbegin()->first > cut.first;
+}
+
 bool ChunkIndex::has_overlap() const {
   const auto overlap = [](const auto& a, const auto& b) { return b.second.first < a.second.end; };
   return std::ranges::any_of(streams_, [&](const auto& stream) {

@@ -46,6 +46,9 @@ class ChunkIndex {
   std::vector<std::uint64_t> dead_after(std::span<const Cut> cuts) const;
   // Returns the number of retained items that `cut` would drop.
   std::uint64_t count_below(const Cut& cut) const;
+  // Whether the stream has an item that `cut` would leave.
+  bool outlasts(const Cut& cut) const;
+  bool is_live(std::uint64_t chunk) const { return pieces_in_.contains(chunk); }
   bool has_overlap() const;
 
  private:

@@ -41,6 +41,7 @@ class Contents {
     std::vector<ChunkIndex::Cut> cuts{};
     std::vector<ChunkIndex::Piece> pieces{};
     std::uint64_t next_chunk = 0;
+    std::vector<std::uint64_t> dead_chunks{};
     std::optional<std::vector<GapRow>> gaps{};
     KeyLog::Change keys{};
   };
@@ -80,6 +81,7 @@ class Contents {
   std::map<OriginKey, std::uint64_t> ids_;
   std::vector<GapRow> gaps_;
   ChunkIndex index_;
+  std::vector<std::uint64_t> dead_chunks_;  // exactly the stored chunks that `index_` lacks
   KeyLog key_log_;
   std::uint64_t next_chunk_ = 1;
   Encoder chunk_;  // a member only so that each write reuses its memory

@@ -47,6 +47,8 @@ class Contents::Loader {
     contents_.salt_ = core::fnv1a(contents_.rows_.get(Table::salt, 1));
     contents_.rows_.verify();
     for (const ChunkIndex::Piece& piece : pieces_.all()) contents_.index_.add(piece);
+    std::erase_if(contents_.dead_chunks_,
+                  [this](std::uint64_t id) { return contents_.index_.is_live(id); });
     if (contents_.index_.has_overlap()) throw Damage("it holds an entry twice");
     if (count_ != contents_.head_.entries) {
       throw Damage("there are " + std::to_string(count_) + " entries instead of " +
@@ -116,6 +118,7 @@ class Contents::Loader {
       load_feed(id, in);
       return;
     }
+    contents_.dead_chunks_.push_back(id);  // until it turns out to have a piece
     for (ChunkEntry entry; !in.at_end();) {
       read(in, entry);
       load_entry(id, entry);

@@ -40,8 +40,12 @@ class Contents::Stager {
     if (transaction.checkpoint) take_checkpoint(*transaction.checkpoint);
     if (transaction.feed) change_.cuts.push_back({feed_stream, transaction.feed->first});
     // Deleting comes first, so that the new chunks take the freed pages.
-    for (const std::uint64_t chunk : contents_.index_.dead_after(change_.cuts)) {
-      rows_.erase(Table::chunks, chunk);
+    change_.dead_chunks = contents_.dead_chunks_;
+    change_.dead_chunks.append_range(contents_.index_.dead_after(change_.cuts));
+    if (sweep != Sweep::paced || !defers_deletes(transaction)) {
+      for (const std::uint64_t chunk : std::exchange(change_.dead_chunks, {})) {
+        rows_.erase(Table::chunks, chunk);
+      }
     }
     put_entries(transaction);
     if (transaction.feed) put_feed(*transaction.feed);
@@ -68,6 +72,21 @@ class Contents::Stager {
   static constexpr core::Duration age_tolerance = std::chrono::seconds(1);
 
   WallTime time_of(core::Duration age) const { return time_before(now_, age); }
+
+  // Deleting one small chunk rewrites more pages than the rest of a small transaction, so a series
+  // of those deletes only in every 64th. The stored feed must have no hole, so its dead chunks stay
+  // only before a live one.
+  bool defers_deletes(const Transaction& transaction) const {
+    constexpr std::uint64_t interval = 64;
+    constexpr std::size_t small_bytes = 4096;
+    const std::size_t count = transaction.records.size() + transaction.borrowed.size();
+    std::size_t bytes = count;
+    for (std::size_t i = 0; i < count && bytes <= small_bytes; ++i) {
+      bytes += record_at(transaction, i).value.size();
+    }
+    return count > 0 && bytes <= small_bytes && change_.latest.transaction % interval != 0 &&
+           transaction.feed && contents_.index_.outlasts({feed_stream, transaction.feed->first});
+  }
 
   // Adds a row if the origin has none.
   std::uint64_t id_of(const core::Origin& origin) {
@@ -258,6 +277,7 @@ void Contents::apply(Change change) {
   for (const ChunkIndex::Cut& cut : change.cuts) index_.cut(cut);
   for (const ChunkIndex::Piece& piece : change.pieces) index_.add(piece);
   next_chunk_ = change.next_chunk;
+  dead_chunks_ = std::move(change.dead_chunks);
   if (change.gaps) gaps_ = std::move(*change.gaps);
   key_log_.apply(change.keys);
   is_identity_stored_ = true;
