@@ -1,4 +1,4 @@
-"""The systems that agent_faults.py, agent_latency.py and agent_speed.py compare: their servers, and raw clients.
+"""The systems that agent_faults.py compares: their servers, and raw clients.
 
 A client sends prepared bytes and searches the bytes that it receives, so that it costs little and the same for each
 system. Each server has a network namespace of its own, on a bridge without a route to anywhere else. This needs root.
@@ -28,8 +28,8 @@ def address(node: int) -> str:
 
 
 class Network:
-    def __init__(self, count: int) -> None:
-        self.nodes = range(count)
+    def __init__(self) -> None:
+        self.nodes = NODES
         self.names = [f"bruit-bench-{os.getpid()}-{name}" for name in (*self.nodes, "switch")]
 
     def ip(self, node: int, command: str) -> None:
@@ -87,8 +87,6 @@ def exchange(connection: socket.socket, data: bytes, pattern: bytes) -> bytes:
 
 class System:
     program = ""
-    size_max = 65536
-    window = 50_000  # Values that may be on their way to the slowest subscriber.
     acknowledgement = b""  # Occurs once in the reply to each accepted publish. Empty if there is no reply.
     barrier = b""  # Without acknowledgements: a request whose reply, PONG, confirms the publishes before it.
     notice = b"\0never"  # What tells a subscriber that it has missed values.
@@ -133,15 +131,6 @@ class System:
         """The server must not be running."""
         shutil.rmtree(self.directory / str(node), ignore_errors=True)
 
-    def packets_sent(self) -> int:
-        """Counts the packets that have left the servers' namespaces, TCP's acknowledgements included."""
-        devices = (Path(f"/proc/{process.pid}/net/dev").read_text() for process in self.processes.values())
-        return sum(int(text.split("eth0:")[1].split()[9]) for text in devices)
-
-    def resident_megabytes(self) -> float:
-        pages = (Path(f"/proc/{process.pid}/statm").read_text().split()[1] for process in self.processes.values())
-        return max(map(int, pages)) * os.sysconf("SC_PAGESIZE") / 1e6
-
 
 def resp(*words: bytes) -> bytes:
     return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words)
@@ -151,7 +140,6 @@ class Bruit(System):
     program = os.path.abspath(os.environ.get("BRUIT_AGENT", "build/release/bin/bruit-agent"))
     acknowledgement = b":"
     notice = b"\r\ngap\r\n"
-    flags: list[str] = []
 
     def arguments(self, node: int) -> list[str]:
         key = self.directory / "key"
@@ -160,7 +148,7 @@ class Bruit(System):
             key.write_bytes(subprocess.check_output([self.program, "keygen"]))
         return ["run", "--key-file=key", f"--listen={address(node)}:{PORT + 1}", f"--socket={node}.sock",
                 f"--client-listen=127.0.0.1:{PORT}", *(f"--join={address(peer)}:{PORT + 1}" for peer in NODES),
-                f"--data-dir={node}" if self.durable else "--in-memory", *self.flags]
+                f"--data-dir={node}" if self.durable else "--in-memory"]
 
     def publish(self, value: bytes) -> bytes:
         return resp(b"PUBLISH", b"t", value)
@@ -226,8 +214,6 @@ class Nats(System):
     def __init__(self, network: Network, directory: Path, durable: bool) -> None:
         super().__init__(network, directory, durable)
         self.acknowledgement = b'{"stream":"T"' if durable else b""
-        if durable:
-            self.window = 4000  # JetStream does not push back, so its clients limit their pending publishes.
 
     def arguments(self, node: int) -> list[str]:
         routes = ",".join(f"nats://{address(peer)}:{PORT + 1}" for peer in self.network.nodes if peer != node)
@@ -281,8 +267,6 @@ def msgpack(item: object) -> bytes:
 class Serf(System):
     """User events, with the LAN profile and a snapshot file."""
     program = "serf"
-    size_max = 400
-    window = 256  # Serf remembers 512 events.
     acknowledgement = b"\xa5Error\xa0"
 
     def arguments(self, node: int) -> list[str]:
@@ -305,13 +289,12 @@ class Serf(System):
 
 
 SYSTEMS: dict[str, tuple[type[System], bool]] = {
-    "bruit": (Bruit, True), "redis-always": (RedisAlways, True), "valkey-always": (ValkeyAlways, True),
+    "bruit": (Bruit, True), "bruit-waitaof": (BruitWaitAof, True),
+    "redis-always": (RedisAlways, True), "valkey-always": (ValkeyAlways, True),
     "redis-stream": (Redis, True), "valkey-stream": (Valkey, True), "jetstream": (Nats, True),
     "bruit-memory": (Bruit, False), "redis-pubsub": (Redis, False), "valkey-pubsub": (Valkey, False),
     "nats": (Nats, False), "serf": (Serf, False),
 }
-# These differ only in publish_and_wait(), which the measurements of throughput and of delivery do not use.
-WAITING_SYSTEMS: dict[str, tuple[type[System], bool]] = {"bruit-waitaof": (BruitWaitAof, True)}
 
 
 class Subscriber:
@@ -356,12 +339,12 @@ def values_from(system: System, node: int) -> Iterator[bytes]:
 
 
 @contextlib.contextmanager
-def running(name: str, count: int = len(NODES)) -> Iterator[System]:
-    kind, durable = (SYSTEMS | WAITING_SYSTEMS)[name]
+def running(name: str) -> Iterator[System]:
+    kind, durable = SYSTEMS[name]
     if not shutil.which(kind.program):
         sys.exit(f"{kind.program} is missing. bench/README.md says how to install each system.")
     with tempfile.TemporaryDirectory(prefix="bruit-bench-", dir="/var/tmp") as directory:
-        system = kind(Network(count), Path(directory), durable)
+        system = kind(Network(), Path(directory), durable)
         try:
             system.network.create()
             for node in system.network.nodes:
