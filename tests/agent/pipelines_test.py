@@ -129,3 +129,18 @@ class Pipelines(AgentTest):
         self.stage(client, requests)
         self.a.process.terminate()
         self.assertEqual(self.replies(client, len(requests)), ["+OK", 0, 1, 0, "new"])
+
+
+class SharedMessages(AgentTest):
+    def test_each_message_of_a_pipeline_has_its_own_outcome_and_id(self) -> None:
+        a = self.agent("a", "--max-value-bytes", "5000")
+        steps = [(("XADD", "t", "*", "value", "first"), "id"), (("PUBLISH", "u", "x"), 0), (("PUBLISH", "u", "y"), 0),
+                 (("XADD", "t", "*", "value", "after two"), "id"), (("PUBLISH", "", "x"), "-ERR"),
+                 (("XADD", "t", "1-1", "value", "x"), "-ERR"), (("PUBLISH", "u", "x" * 6000), "-ERR"),
+                 (("XADD", "t", "*", "value", "after errors"), "id"), (("SET", "k", 1), "+OK"),
+                 (("XADD", "k", "*", "value", "x"), "-WRONGTYPE"), (("XADD", "t", "*", "value", "x" * 4500), "id")] * 20
+        replies = a.client().pipeline([words for words, _ in steps])
+        self.assertEqual([reply.split()[0] if isinstance(reply, str) else reply for reply in without_ids(replies)],
+                         [reply for _, reply in steps])
+        added = [[reply, ["value", words[-1]]] for (words, kind), reply in zip(steps, replies) if kind == "id"]
+        self.assertEqual(a.call("XRANGE", "t", "-", "+"), added)

@@ -26,6 +26,8 @@ constexpr std::size_t key_writes_per_round = 128;
 constexpr std::size_t arguments_per_key_write = 8;
 // A batch that several commands share stays far below mesh::batch_size_max.
 constexpr std::size_t shared_bytes_max = 256 * kibibyte;
+// The request of a message that shares a batch. A larger one gains little from that.
+constexpr std::size_t shared_request_bytes_max = 4 * kibibyte;
 static_assert(topic_bytes_max == mesh::topic_size_max);
 
 std::string_view code_of(const mesh::PublishResult& result) {
@@ -82,15 +84,21 @@ bool Publishes::try_stage(Session& session, const Command& command, Arguments ar
   if (!has_room(session, command.writes)) return false;
   if (writes_keys && !join_round(session, arguments)) return false;
   batch_.clear();
-  Stage stage{server_, session, batch_, session.state().database, buffer_};
+  const bool is_shared_message = !is_of_keys && can_share_message(session, arguments);
+  Stage stage{server_, session, is_shared_message ? messages_ : batch_, session.state().database,
+              buffer_};
   stage.writes_keys = writes_keys;
   stage.sees_pending_keys = true;
   try {
     StagedReply staged = command.stage(stage, arguments);
     server_.request_order().note_writes(session, stage.written);
     auto* const known = std::get_if<KnownReply>(&staged);
-    add_command(session, command, arguments,
-                known != nullptr ? std::move(known->bytes) : std::string());
+    std::string reply = known != nullptr ? std::move(known->bytes) : std::string();
+    if (is_shared_message) {
+      add_shared_message(session, command, std::move(reply));
+    } else {
+      add_command(session, command, arguments, std::move(reply));
+    }
   } catch (const CommandError& error) {
     refuse(session, error.what());
     server_.command_counts().count_refusal(command, error.what());
@@ -111,7 +119,7 @@ void Publishes::add_command(Session& session, const Command& command, Arguments 
   if (!is_read) state.ticket.burst_bytes += write_cost;
 
   const bool is_shared = is_read || (writes_keys && try_to_share(command, arguments, write_cost));
-  if (writes_keys && !is_shared) flush();
+  if (!is_shared) writes_keys ? flush() : flush_messages();
   Lane& lane = lane_of(command.writes);
   lane.bytes += cost;
   if (is_shared) shared_.bytes += cost;
@@ -144,6 +152,45 @@ bool Publishes::try_to_share(const Command& command, Arguments arguments, std::s
   return true;
 }
 
+// Whether the mesh can neither refuse the message nor make it wait, so that no command fails
+// because of another. A message is smaller than its request, whose second argument is the topic.
+bool Publishes::can_share_message(Session& session, Arguments arguments) {
+  const std::size_t bytes = session.present_request().size();
+  if (bytes > std::min(shared_request_bytes_max, server_.config().mesh.value_size_max) ||
+      !is_topic(arguments[1])) {
+    return false;
+  }
+  const std::size_t cost = bytes + pending_overhead;
+  if (cost > message_room_) flush_messages();
+  if (messages_.empty()) message_room_ = std::min(server_.mesh().value_room(), shared_bytes_max);
+  if (cost > message_room_) return false;
+  message_room_ -= cost;
+  return true;
+}
+
+// The last message of `messages_` is the command's.
+void Publishes::add_shared_message(Session& session, const Command& command, std::string reply) {
+  ClientState& state = session.state();
+  const bool is_first = messages_.values() == 1;
+  if (is_first) add_call(messages_, {session.shared_from_this()});
+  const std::size_t reply_size = reply.size();
+  const std::size_t write_cost = session.present_request().size() + pending_overhead;
+  const std::size_t cost = write_cost + reply_size;
+  state.ticket.burst_bytes += write_cost;
+  log_.bytes += cost;
+  log_.calls.back().bytes += cost;
+  if (!is_first && !reply.empty() && state.replies.try_to_extend(command, reply, cost)) return;
+  ++log_.calls.back().replies;
+  log_.replies.push_back(&state.replies.add(
+      {.command = &command, .bytes = std::move(reply), .cost = cost, .held_bytes = reply_size}));
+}
+
+void Publishes::flush_messages() {
+  if (messages_.empty()) return;
+  send(messages_);
+  messages_.clear();
+}
+
 std::size_t Publishes::bit_of(std::string_view key) const {
   return std::hash<std::string_view>{}(key) % shared_keys_.size();
 }
@@ -156,7 +203,9 @@ void Publishes::flush_writes_of(std::string_view key) {
   if (shared_batch_.key_writes() > 0 && shared_keys_.test(bit_of(key))) flush();
 }
 
+// The messages go first, so that they are stored no later than the keys that follow them.
 void Publishes::flush() {
+  flush_messages();
   if (shared_.replies == 0) return;
   submit(shared_batch_, std::exchange(shared_, {}));
   shared_batch_.clear();
@@ -205,8 +254,7 @@ void Publishes::await_keys(Session& session, OnCommitted done) {
   submit({}, {.session = session.shared_from_this(), .done = std::move(done)});
 }
 
-// An empty batch is that of reads, and only waits.
-void Publishes::submit(const mesh::Batch& batch, Call call) {
+void Publishes::add_call(const mesh::Batch& batch, Call call) {
   Lane& lane = batch.values() > 0 ? log_ : keys_;
   ++call.session->state().pending_calls;
   if (&lane == &log_) ++call.session->state().pending_log_calls;
@@ -214,9 +262,19 @@ void Publishes::submit(const mesh::Batch& batch, Call call) {
     call.session->state().wait_scope.note_write(&lane == &log_, server_.mesh().published());
   }
   lane.calls.push_back(std::move(call));
+}
+
+// An empty batch is that of reads, and only waits.
+void Publishes::send(const mesh::Batch& batch) {
+  Lane& lane = batch.values() > 0 ? log_ : keys_;
   const auto done = [this, &lane](const mesh::PublishResult& result) { complete(lane, result); };
   if (batch.empty()) return server_.mesh().async_await_pending_keys(done);
   server_.mesh().async_commit(batch, done);
+}
+
+void Publishes::submit(const mesh::Batch& batch, Call call) {
+  add_call(batch, std::move(call));
+  send(batch);
 }
 
 void Publishes::complete(Lane& lane, const mesh::PublishResult& result) {
@@ -235,20 +293,24 @@ void Publishes::complete(Lane& lane, const mesh::PublishResult& result) {
   }
   session.schedule_turn();
 
-  for (std::size_t left = call.replies; left > 0; --left) {
-    decide(session, *lane.replies.front(), result);
+  for (std::size_t left = call.replies, command = 0; left > 0; --left) {
+    decide(session, *lane.replies.front(), result, command);
+    command += lane.replies.front()->commands;
     lane.replies.pop_front();
   }
   if (call.done) call.done(result);
   session.write_due_replies();
 }
 
-void Publishes::decide(Session& session, PendingReply& reply, const mesh::PublishResult& result) {
+// In a call with messages, `message` is the index of the reply's first one.
+void Publishes::decide(Session& session, PendingReply& reply, const mesh::PublishResult& result,
+                       std::size_t message) {
   reply.awaited = 0;
   if (result) {
     if (result.cursors.empty()) return;
-    session.state().replies.note_published(reply, result.cursor);
-    if (reply.bytes.empty()) Writer(reply.bytes).bulk(id_text(result.cursor).view());
+    const mesh::Cursor cursor = result.cursors.at(message);
+    session.state().replies.note_published(reply, cursor);
+    if (reply.bytes.empty()) Writer(reply.bytes).bulk(id_text(cursor).view());
   } else if (reply.command->writes == Command::Writes::nothing) {
     reply.bytes = repeat_read(session, reply);
   } else {

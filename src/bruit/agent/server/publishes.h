@@ -30,9 +30,10 @@ class Publishes {
   explicit Publishes(Server& server) : server_(server) {}
 
   // Executes a write outside a transaction, or a read of keys behind pending replies. Returns false
-  // if it must wait. Small commands of keys share a batch, so flush() must end the session's turn.
+  // if it must wait. Small commands share batches, so flush() must end the session's turn.
   bool try_stage(Session& session, const Command& command, Arguments arguments);
   void flush();
+  void flush_messages();  // Mesh::value_room() counts them only afterwards.
   // One of these precedes a read of pending keys, which sees only the writes that the mesh has.
   void flush_writes();
   void flush_writes_of(std::string_view key);
@@ -40,6 +41,9 @@ class Publishes {
   bool is_collecting_writes() const {
     return shared_.replies == 1 && shared_batch_.key_writes() > 1;
   }
+
+  // The messages that the present turn has staged and the mesh has not got yet.
+  std::size_t shared_messages() const { return messages_.values(); }
 
   // If one of these two returns false, the session gets a turn when it can proceed.
   bool has_room(Session& session, Command::Writes writes);
@@ -73,10 +77,15 @@ class Publishes {
   void add_command(Session& session, const Command& command, Arguments arguments,
                    std::string reply);
   bool try_to_share(const Command& command, Arguments arguments, std::size_t bytes);
+  bool can_share_message(Session& session, Arguments arguments);
+  void add_shared_message(Session& session, const Command& command, std::string reply);
   std::size_t bit_of(std::string_view key) const;
+  void add_call(const mesh::Batch& batch, Call call);
+  void send(const mesh::Batch& batch);
   void submit(const mesh::Batch& batch, Call call);
   void complete(Lane& lane, const mesh::PublishResult& result);
-  void decide(Session& session, PendingReply& reply, const mesh::PublishResult& result);
+  void decide(Session& session, PendingReply& reply, const mesh::PublishResult& result,
+              std::size_t message);
   std::string repeat_read(Session& session, const PendingReply& reply);
 
   Server& server_;
@@ -88,7 +97,10 @@ class Publishes {
   mesh::Batch shared_batch_;
   std::bitset<2048> shared_keys_;  // has bit_of() each key that `shared_batch_` writes
   std::size_t shared_room_ = 0;    // what `shared_batch_` can still take without being refused
-  mesh::Batch batch_;              // These two keep their memory between commands.
+  // The same for small messages. Unless it is empty, its call is the last of `log_`.
+  mesh::Batch messages_;
+  std::size_t message_room_ = 0;  // what `messages_` can still take without having to wait
+  mesh::Batch batch_;             // These two keep their memory between commands.
   std::string buffer_;
 };
 

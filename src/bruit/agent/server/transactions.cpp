@@ -251,6 +251,7 @@ bool may_execute(Server& server, Session& session, const CommandQueue& queue) {
   if (uses_keys && !server.publishes().keeps_order(session, queue.reads_keys())) return false;
   // The mesh refuses keys with messages at once if the log is full. The client's own pending
   // messages must not be the cause of that.
+  server.publishes().flush_messages();
   const bool writes_both = queue.writes_keys() && queue.writes() == Command::Writes::values;
   if (is_behind_others && writes_both &&
       server.mesh().value_room() < queue.bytes() + queue.size() * pending_overhead) {
