@@ -106,11 +106,19 @@ class OrderlyRestart(PlacesTest):
         self.subscriber(CHANNEL)
         self.restart(self.a)
         self.write("held")
-        self.assertEqual(self.messages(self.named("new"), CHANNEL), [])
-        self.assertIn("places are of clients with another name or host", self.a.log.read_text())
+        strangers = [self.messages(self.named(name), CHANNEL) for name in "xyz"]
+        self.assertEqual(strangers, [["held"], ["held"], []])
         self.assertEqual([self.visit() for _ in range(2)], [["held"], []])
         self.restart(self.a)
-        self.assertEqual([self.messages(self.named("old"), CHANNEL) for _ in range(2)], [["held"], []])
+        self.assertEqual(self.messages(self.named("old"), CHANNEL), ["held"])
+
+    def test_a_subscriber_that_returns_under_another_name_resumes(self) -> None:
+        for name in "first", "second":
+            self.messages(self.named(name), CHANNEL)
+        self.restart(self.a)
+        self.write("held")
+        returned = [self.messages(self.named(name), CHANNEL) for name in ("first", "renamed", "new")]
+        self.assertEqual(returned, [["held"], ["held"], []])
 
     @unittest.skipUnless(sys.platform == "linux", "it needs several loopback addresses")
     def test_the_place_of_an_unnamed_client_is_reserved_for_its_host(self) -> None:
@@ -124,7 +132,7 @@ class OrderlyRestart(PlacesTest):
         messages_at("127.0.0.2")
         self.restart(self.a)
         self.write("held")
-        self.assertEqual([messages_at(f"127.0.0.{host}") for host in (1, 3, 2, 2)], [[], [], ["held"], []])
+        self.assertEqual([messages_at(f"127.0.0.{host}") for host in (1, 3, 2, 2)], [["held"], [], ["held"], []])
 
     def test_a_vacant_place_survives_further_restarts(self) -> None:
         for kind in KINDS * 2:

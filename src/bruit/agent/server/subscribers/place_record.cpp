@@ -119,8 +119,7 @@ void PlaceRecord::set_reserved(const std::string& name, const std::string& owner
 void PlaceRecord::add_place(const std::string& name, const std::optional<std::string>& owner,
                             mesh::Cursor start) {
   Vacancy& vacancy = vacancies_[name];
-  set_vacancy(name, vacancy.count + (owner ? 0 : 1),
-              vacancy.empty() ? start : std::min(vacancy.start, start));
+  set_vacancy(name, vacancy.count + 1, vacancy.empty() ? start : std::min(vacancy.start, start));
   if (owner) set_reserved(name, *owner, vacancy.reserved[*owner] + 1);
 }
 

@@ -32,7 +32,7 @@ class PlaceRecord {
   struct Vacancy {
     std::uint64_t count = 0;  // of the places that any client can take
     mesh::Cursor start{};
-    TopicMap<std::uint64_t> reserved{};  // the further places, by owner; no number is zero
+    TopicMap<std::uint64_t> reserved{};  // the places by owner; no number is zero
 
     bool empty() const { return count == 0 && reserved.empty(); }
   };

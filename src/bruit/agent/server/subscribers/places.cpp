@@ -1,13 +1,10 @@
 #include "bruit/agent/server/subscribers/places.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <utility>
 
-#include "bruit/agent/server/log.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
 
@@ -89,18 +86,13 @@ std::optional<mesh::Cursor> Places::take_place(const std::string& name, const st
     record_.set_progress(progress);
   }
   const PlaceRecord::Vacancy& vacancy = record_.vacancies().at(name);
-  if (const auto own = vacancy.reserved.find(owner); own != vacancy.reserved.end()) {
-    record_.set_reserved(name, owner, own->second - 1);
-  } else if (vacancy.count > 0) {
+  const auto own = vacancy.reserved.find(owner);
+  const bool is_owner = own != vacancy.reserved.end();
+  if (!is_owner && vacancy.count == 0) return std::nullopt;
+  if (is_owner) record_.set_reserved(name, owner, own->second - 1);
+  // An owner leaves one open place for each absent owner, which may return under another name.
+  if (vacancy.count > (is_owner ? vacancy.reserved.size() : 0)) {
     record_.set_vacancy(name, vacancy.count - 1, vacancy.start);
-  } else {
-    if (!vacancy.empty()) {
-      log_client_event(
-          fmt::format("a subscription to {:?} begins from now, because the vacant places are of "
-                      "clients with another name or host",
-                      name.substr(1)));
-    }
-    return std::nullopt;
   }
   // A disconnection for what the retention has dropped would recur at each attempt.
   return std::max(vacancy.start, server_.mesh().start());

@@ -14,9 +14,9 @@
 // P5 Crash    After a crash, a channel without a record has one place, from the last record on.
 // P6 Earlier  If the previous process has left no record, every subscription resumes. For P4, each
 //             channel that none has resumed then has one place.
-// P7 Owner    The place of a subscription is reserved for its *owner*: the name of its client, or
-//             without a name the client's host. The protocol has nothing else that identifies a
-//             client across connections. Any client can take the places of P5 and P6.
+// P7 Owner    Any client can take a place once, because a subscriber may return under another name
+//             or address. The place then stays reserved for its *owner*: the name of its client, or
+//             without a name the client's host. The places of P5 and P6 have no owner.
 //
 // Positions are cursors, so one that the journal had not stored stands for the journal's end. With
 // an explicit --restart-window there are no places, and every subscription resumes.
