@@ -130,7 +130,7 @@ struct Counts {
 // A process's own counter can overcount, because it charges a whole folio for each dirty page.
 std::int64_t bytes_written_to_device() {
   constexpr std::int64_t sector_bytes = 512;
-  struct stat directory {};
+  struct stat directory{};
   ::stat(".", &directory);
   std::ifstream file(
       fmt::format("/sys/dev/block/{}:{}/stat", major(directory.st_dev), minor(directory.st_dev)));
@@ -469,7 +469,7 @@ void Client::run(const std::string& phase) {
     if (read_clock() > deadline) fail(fmt::format("{} messages are late", published_ - complete_));
   }
   const Counts after = count();
-  const auto per_message = [&](std::int64_t Counts::*field) {
+  const auto per_message = [&](std::int64_t Counts::* field) {
     return static_cast<double>(after.*field - before.*field) /
            static_cast<double>(published_ - first);
   };

@@ -346,7 +346,7 @@ class Findings(InspectCase):
         hunt = self.hunt("--shrink-tests", 0, *flags, status=1)
         self.skip_unless_repeatable(self.bruit("test", "--seed", 1, status=(0, 1)).results)
         self.run_files = Path(hunt.results["run"])
-        self.command = shlex.split(hunt.said.splitlines()[-1].removeprefix("Inspect: bruit "))
+        self.command = shlex.split(hunt.said.rpartition("\nInspect: bruit ")[2].splitlines()[0])
         self.assertEqual(self.command[0::2], ["replay", "--inspect", "--app"])
 
     def copy_example(self, name):

@@ -121,7 +121,8 @@ print(found, later.getsockname(), os.readlink(f"/proc/self/fd/{later.fileno()}")
         cold = self.run_application("--no-report").results["trace-hash"]
         disk = self.top / "disk"
         disk.mkdir()
-        script = f'mount -t tmpfs -o size=8m disk {disk} && touch {disk}/f && "$@" >&2 && "$@" && stat -c %s {disk}/f >&2'
+        script = (f'mount -t tmpfs -o size=8m disk {disk} && touch {disk}/f && '
+                  f'"$@" >&2 && "$@" && stat -c %s {disk}/f >&2')
         run = self.bruit("test", "--app", "bruit.toml", "--seed", 1, "--date", DATE, "--warm-starts", disk / "f",
                          prefix=["unshare", "--mount", "sh", "-c", script, "sh"])
         self.assertEqual(run.results["trace-hash"], cold)

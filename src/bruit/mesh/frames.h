@@ -64,7 +64,7 @@ std::optional<Hello> decode_hello(std::string_view bytes);
 
 // Why a connection is refused: the counter to raise, and the cause with its remedy.
 struct Refusal {
-  std::uint64_t Counters::*counter;
+  std::uint64_t Counters::* counter;
   std::string text;
 };
 

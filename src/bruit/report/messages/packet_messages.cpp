@@ -35,8 +35,7 @@ bool is_continued_by(const PacketRecord& first, const PacketRecord& next) {
 // same in all requests, as in "/api/v1/".
 std::string type_of_request(std::string label) {
   constexpr std::size_t path_words_max = 2;
-  std::ranges::replace_if(
-      label, [](unsigned char each) { return std::isalnum(each) == 0; }, ' ');
+  std::ranges::replace_if(label, [](unsigned char each) { return std::isalnum(each) == 0; }, ' ');
   std::istringstream text(label);
   std::string type;
   text >> type;
@@ -63,7 +62,9 @@ std::optional<std::string> type_of_statement(const std::string& label) {
     std::string table = word.substr(0, word.find_first_of("(),"));
     std::erase_if(table, [](char each) { return each == '"' || each == '`'; });
     table.erase(0, table.rfind('.') + 1);  // its schema
-    if (!table.empty()) return (before == verb ? verb : verb + " " + before) + " " + table;
+    if (table.empty()) continue;
+    if (before != verb) verb.append(" ").append(before);
+    return verb.append(" ").append(table);
   }
   return std::nullopt;
 }

@@ -189,6 +189,21 @@ void add_like(const SearchSubject& subject, const Pilot& pilot, const Aim& aim, 
   }
 }
 
+std::vector<HuntCase> strike_each(const SearchSubject& subject, const Pilot& pilot,
+                                  std::span<const StrikeTarget> targets, StruckMoments& struck,
+                                  Random& random) {
+  std::vector<HuntCase> tests;
+  for (const StrikeTarget& target : targets) {
+    const Aim aim{target.kind, target.site->first, pilot.changes};
+    struck.add(aim.kind, aim.site, target.position);
+    for (StrikeMoment moment = target.moment(); moment.variant < variant_count(aim.kind, moment);
+         ++moment.variant) {
+      tests.push_back(strike(subject, pilot, aim, moment, random));
+    }
+  }
+  return tests;
+}
+
 }  // namespace
 
 bool StruckMoments::has(FaultKind kind, const Site& site, std::size_t position) const {
@@ -256,16 +271,7 @@ std::vector<HuntCase> aim_at_each_site(const SearchSubject& subject, const Pilot
   random.shuffle(std::span(singles));
   targets.append_range(singles);
   put_promising_first(targets);
-  std::vector<HuntCase> tests;
-  for (const StrikeTarget& target : targets) {
-    const Aim aim{target.kind, target.site->first, pilot.changes};
-    struck.add(aim.kind, aim.site, target.position);
-    for (StrikeMoment moment = target.moment(); moment.variant < variant_count(aim.kind, moment);
-         ++moment.variant) {
-      tests.push_back(strike(subject, pilot, aim, moment, random));
-    }
-  }
-  return tests;
+  return strike_each(subject, pilot, targets, struck, random);
 }
 
 // The aim is the gap in which the moment falls, so that a replay can strike there again.

@@ -58,6 +58,7 @@ class Hub {
   void skip_round();
   void account_for_median(Time now);
   void expect_ack(NodeId node, Time now);
+  void send_scatter(NodeId node, const Scatter& message, Time now, Outbox& outbox);
 
   const RoundsOptions& options_;
   const anti_entropy::Store& store_;
