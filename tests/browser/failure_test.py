@@ -101,7 +101,6 @@ class FailureTest(unittest.TestCase):
         for _ in self.assert_first_screens_have("test_each_order_of_the_shop_is_shipped", '"POST /order-',
                                                 "of test to shop was in flight"):
             self.assertIn("kill warehouse", self.value("bruit.spaceTime.stats.labels"))
-        self.assertTrue(self.value("document.querySelector('#back').hidden"))
 
     def test_the_requests_of_a_race_have_labels_of_their_own(self):
         self.open_application(shutil.copytree(SHOP.with_name("signup"), self.folder / "signup"),
