@@ -185,6 +185,7 @@ def print_table(title: str, rows: dict[str, list[Figures]]) -> None:
 
 
 def main() -> None:
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # The exit stops the servers.
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("rows", nargs="*", default=["agent", "valkey", "nats"])
     parser.add_argument("--servers", default="3,10,25", help="Run clusters of these sizes")
