@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "bruit/sandbox/crash_signals.h"
 #include "bruit/sandbox/linux/wakeups.h"
 #include "bruit/sandbox/linux/warm/call_buffers.h"
 #include "bruit/sandbox/linux/warm/call_roles.h"
@@ -31,8 +32,7 @@ constexpr std::size_t mapped_files_max = 128;
 
 // Linux would try to dump all the addresses of a puppet.
 bool dumps_core(int signal) {
-  return is_fault_signal(signal) ||
-         std::ranges::contains(std::array{SIGQUIT, SIGABRT, SIGXCPU, SIGXFSZ, SIGSYS}, signal);
+  return signal == SIGQUIT || std::ranges::contains(crash_signals, signal, &CrashSignal::number);
 }
 
 bool is_repeatable(const Incident& incident) {
