@@ -1,6 +1,8 @@
 // The names of the platform that the whole sandbox uses.
 #pragma once
 
+#include <string>
+
 #include "bruit/platform/descriptor.h"
 #include "bruit/platform/linux/proc_file.h"
 
@@ -12,5 +14,10 @@ using platform::field_of;
 using platform::proc_directory;
 using platform::read_proc_file;
 using platform::state_in;
+
+// A path by which this process reaches its open file.
+inline std::string own_link_of(const Descriptor& file) {
+  return "/proc/self/fd/" + std::to_string(file.get());
+}
 
 }  // namespace bruit::sandbox

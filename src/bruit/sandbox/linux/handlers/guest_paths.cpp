@@ -34,7 +34,7 @@ Descriptor open_entry_of(const Tracee& tracee, const std::string& name) {
 
 std::string path_of_own(const Descriptor& file) {
   std::error_code ignored;
-  return std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(file.get()), ignored);
+  return std::filesystem::read_symlink(own_link_of(file), ignored);
 }
 
 bool is_in_proc(const Descriptor& directory) {

@@ -18,10 +18,6 @@ namespace {
 
 constexpr off_t page_start(off_t offset) { return offset - offset % DiskFile::page_size; }
 
-std::string own_link_of(const Descriptor& file) {
-  return "/proc/self/fd/" + std::to_string(file.get());
-}
-
 // The mode of a file may refuse even its owner what the program's own descriptor allows.
 Descriptor reopen_file(const Descriptor& file, int flags) {
   const std::string link = own_link_of(file);

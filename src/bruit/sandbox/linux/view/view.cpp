@@ -18,10 +18,6 @@
 namespace bruit::sandbox {
 namespace {
 
-std::string path_through(const Descriptor& directory) {
-  return "/proc/self/fd/" + std::to_string(directory.get());
-}
-
 bool is_writable_tree(const std::string& path) {
   struct statvfs system{};
   return ::statvfs(path.c_str(), &system) == 0 && (system.f_flag & ST_RDONLY) == 0;
@@ -52,7 +48,7 @@ View::View(const Sandbox::Host& host)
     has_user_namespace_ = sandbox::has_user_namespace((proc + "/uid_map").c_str());
   });
   if (!root_.is_open() || !upper_.is_open()) throw_error("cannot open the private files of a host");
-  const std::string root = path_through(root_);
+  const std::string root = own_link_of(root_);
   first_free_inodes_ = free_inodes_of(upper_);
   split_trees_ = plan.split_trees;
   has_foreign_directories_ = plan.has_foreign_directories;
@@ -98,11 +94,11 @@ std::string View::upper_path(const std::string& path) const {
   for (const auto& [top, upper] : layers_) {
     if (lies_in(path, top)) below = upper + path.substr(top.size());
   }
-  return path_through(upper_) + below;
+  return own_link_of(upper_) + below;
 }
 
 CacheFinder View::current_caches(CacheFinder::Scope scope) const {
-  return CacheFinder(project_, path_through(root_), scope);
+  return CacheFinder(project_, own_link_of(root_), scope);
 }
 
 // A change of a file of the lower layer takes an inode of the upper one, and so does its removal.
@@ -206,7 +202,7 @@ DiskPlace View::place_of(const std::string& name) const {
   DiskPlace place{.directory = Descriptor(static_cast<int>(::syscall(
                       openat2_number, root_.get(), path.parent_path().c_str(), &how, sizeof how)))};
   if (place.directory.is_open()) {
-    place.path = path_through(place.directory) + "/" + path.filename().string();
+    place.path = own_link_of(place.directory) + "/" + path.filename().string();
   }
   return place;
 }

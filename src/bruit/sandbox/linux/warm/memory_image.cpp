@@ -262,10 +262,6 @@ bool end_vforks(Machine& machine) {
   return true;
 }
 
-std::string path_of_own_descriptor(const Descriptor& file) {
-  return "/proc/self/fd/" + std::to_string(file.get());
-}
-
 void restore_mapped_file(const Machine& machine, const Descriptor& file, RecordReader& image) {
   ::fallocate(file.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, LONG_MAX);
   read_pages(machine.neighbourhood.tape_file.value(), image,
@@ -311,7 +307,7 @@ std::optional<std::string> store_image(Machine& machine, const SharedMemory& sha
   StoredRegions stored_regions;
   for (const Descriptor& file : shared.files) {
     stored_regions.files.insert(id_behind(file).second);
-    PageWriter pages(machine.neighbourhood.tape_file.value(), path_of_own_descriptor(file));
+    PageWriter pages(machine.neighbourhood.tape_file.value(), own_link_of(file));
     const auto size = static_cast<Word>(::lseek(file.get(), 0, SEEK_END));
     if (!file.is_open() || !pages.add({0, size}, Zeros::omitted) || !pages.finish(image)) {
       return std::nullopt;

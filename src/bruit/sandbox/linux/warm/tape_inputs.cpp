@@ -82,7 +82,7 @@ std::optional<std::size_t> TapeInputs::version_in_sandbox(const Lookup& lookup) 
     return std::nullopt;
   }
   return version_of_file(file, !shared.prepared_files.contains(id_of(file)),
-                         lists ? "/proc/self/fd/" + std::to_string(found.get()) : "");
+                         lists ? own_link_of(found) : "");
 }
 
 // A lookup in a new overlay takes ten times as long as one on the machine. A file of an image never
