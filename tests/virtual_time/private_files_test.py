@@ -309,6 +309,14 @@ class OrdinaryDisks(Disks):
     user = NOBODY
 
     @exhaustive
+    def test_random_changes_and_a_power_cut_leave_what_they_leave_in_the_directory_of_the_host(self):
+        super().test_random_changes_and_a_power_cut_leave_what_they_leave_in_the_directory_of_the_host()
+
+    @exhaustive
+    def test_a_loss_in_the_project_is_found_and_its_finding_records_the_private_files(self):
+        super().test_a_loss_in_the_project_is_found_and_its_finding_records_the_private_files()
+
+    @exhaustive
     def test_all_disk_faults_find_nothing_in_a_safe_database_and_change_nothing_real(self):
         super().test_all_disk_faults_find_nothing_in_a_safe_database_and_change_nothing_real()
 

@@ -5,7 +5,7 @@ import subprocess
 import time
 from pathlib import Path
 
-from harness import BRUIT, NODES, Case, printed_command, python
+from harness import BRUIT, NODES, Case, exhaustive, printed_command, python
 
 RAFT = ["-w", "lin-kv", "--bin", Path(BRUIT).with_name("raft"), "--", "--timeout", 150]
 
@@ -176,6 +176,7 @@ class Budget(Search):
         self.assertRegex(self.explain(run.results["stopped_run"]), explanation)
         self.assertRegex(self.bruit(*printed_command(run), status=2).said, explanation)
 
+    @exhaustive
     def test_the_default_budget_stops_it_too(self):
         run = self.hunt("-w", "unique-ids", "--exact-node-count", 3, "--kinds", "none", *node("leaks-timers", 0.01),
                         tests=6, status=2)
