@@ -8,6 +8,7 @@
 #include <sstream>
 #include <string>
 
+#include "bruit/cli/hunt/search_pace.h"
 #include "bruit/cli/output/search/round_report.h"
 #include "bruit/cli/output/search/summary_report.h"
 
@@ -106,6 +107,19 @@ TEST(PaceOfRound, FollowsTheBaselineRunAndBlamesOnlyALongLoad) {
   progress.rounds.load_length = std::chrono::minutes(1);
   EXPECT_THAT(describe_pace_of_round(progress, true, 24), HasSubstr("shorter load"));
   EXPECT_THAT(describe_pace_of_round(progress, true, 0.6), Not(HasSubstr("shorter load")));
+}
+
+TEST(PaceOfRound, ExpectsTapesToSaveTimeUntilTheTestsShowTheirOwn) {
+  SearchPace cold(2, /*has_tapes=*/false);
+  SearchPace warm(2, /*has_tapes=*/true);
+  cold.note(1, 10);
+  warm.note(1, 10);
+  EXPECT_DOUBLE_EQ(cold.seconds_per_test(), 5);
+  EXPECT_LT(warm.seconds_per_test(), 2.5);
+  warm.note(2, 30);
+  EXPECT_LT(warm.seconds_per_test(), 3.5) << "one long test must not decide the estimate";
+  warm.note(201, 10 + 200 * 8);
+  EXPECT_NEAR(warm.seconds_per_test(), 8, 0.5);
 }
 
 }  // namespace

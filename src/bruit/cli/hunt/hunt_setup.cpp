@@ -22,6 +22,7 @@
 #include "bruit/cli/hunt/finding_layout.h"
 #include "bruit/cli/hunt/ignore_flag.h"
 #include "bruit/cli/hunt/program_hash.h"
+#include "bruit/cli/hunt/search_pace.h"
 #include "bruit/cli/interrupt.h"
 #include "bruit/cli/output/build_name.h"
 #include "bruit/cli/output/command_line.h"
@@ -62,33 +63,6 @@ std::vector<std::string> single_challenges() {
   std::erase_if(names, [](const std::string& name) { return name == "all" || name == "series"; });
   return names;
 }
-
-// Estimates the time between the ends of two tests. The baseline run has the machine to itself, so
-// until further tests have ended, each is expected to take as long on one core.
-class SearchPace {
- public:
-  explicit SearchPace(unsigned cores) : cores_(cores) {}
-
-  // So many runs have ended after so many seconds.
-  void note(std::uint64_t runs, double seconds) {
-    if (runs_ == 0) baseline_ = seconds;
-    runs_ = runs;
-    seconds_ = seconds;
-  }
-
-  // The baseline run counts for several tests, because the first ones end at uneven times.
-  double seconds_per_test() const {
-    constexpr double weight = 4;
-    return (seconds_ - baseline_ + weight * baseline_ / cores_) /
-           (static_cast<double>(runs_) - 1 + weight);
-  }
-
- private:
-  unsigned cores_;
-  std::uint64_t runs_ = 0;
-  double baseline_ = 0;
-  double seconds_ = 0;
-};
 
 // The end of the progress line.
 std::string describe_activity(const HuntProgress& now, bool is_of_application) {
@@ -427,7 +401,8 @@ HuntResult HuntSetup::search(const workbench::HuntPlan& plan, workbench::TestJob
   deadline_ = limits.deadline;
   StatusLine line(std::chrono::milliseconds(200), StatusLine::First::after_an_interval);
   const auto began = steady_clock::now();
-  SearchPace pace(std::min(jobs_, std::max(1U, std::thread::hardware_concurrency())));
+  SearchPace pace(std::min(jobs_, std::max(1U, std::thread::hardware_concurrency())),
+                  request_.application && !starts_cold_);
   return workbench::hunt(plan, limits, running, [&](const HuntProgress& now) {
     progress.spent = now.spent;
     const double elapsed = std::chrono::duration<double>(steady_clock::now() - began).count();
