@@ -361,7 +361,7 @@ std::unique_ptr<workbench::TestJobs> HuntSetup::make_jobs(const workbench::HuntP
                                    .folder = folder,
                                    .width = jobs_,
                                    .stops_slow_tests = !bounds_.is_counted(),
-                                   .has_warm_starts = request_.application && !starts_cold_});
+                                   .has_warm_starts = has_warm_starts()});
 }
 
 void HuntSetup::complete_request() {
@@ -402,7 +402,7 @@ HuntResult HuntSetup::search(const workbench::HuntPlan& plan, workbench::TestJob
   StatusLine line(std::chrono::milliseconds(200), StatusLine::First::after_an_interval);
   const auto began = steady_clock::now();
   SearchPace pace(std::min(jobs_, std::max(1U, std::thread::hardware_concurrency())),
-                  request_.application && !starts_cold_);
+                  has_warm_starts());
   return workbench::hunt(plan, limits, running, [&](const HuntProgress& now) {
     progress.spent = now.spent;
     const double elapsed = std::chrono::duration<double>(steady_clock::now() - began).count();

@@ -77,6 +77,7 @@ class HuntSetup {
 
  private:
   bool hunts_strategy() const { return request_.is_of_strategy(); }
+  bool has_warm_starts() const { return request_.application && !starts_cold_; }
   // Completes the request with the flags that the parser does not store in it.
   void complete_request();
 

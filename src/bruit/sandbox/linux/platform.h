@@ -4,6 +4,7 @@
 #include <string>
 
 #include "bruit/platform/descriptor.h"
+#include "bruit/platform/files.h"
 #include "bruit/platform/linux/proc_file.h"
 
 namespace bruit::sandbox {
@@ -17,7 +18,7 @@ using platform::state_in;
 
 // A path by which this process reaches its open file.
 inline std::string own_link_of(const Descriptor& file) {
-  return "/proc/self/fd/" + std::to_string(file.get());
+  return platform::path_of_descriptor(file.get());
 }
 
 }  // namespace bruit::sandbox
