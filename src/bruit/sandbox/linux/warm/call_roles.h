@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "bruit/sandbox/linux/handlers/guest_paths.h"
 #include "bruit/sandbox/linux/machine.h"
 #include "bruit/sandbox/linux/warm/tape_inputs.h"
 
