@@ -37,6 +37,10 @@ bool can_fix_addresses();
 // False if programs in a sandbox can read the CPU's real counter, as on arm64 before Linux 6.12.
 bool can_hide_counter();
 
+// With this after the path of Sandbox::Host::prepared_files, the directory of a host that has ended
+// may be left for the next one with tapes, which takes the unchanged files from it.
+inline constexpr const char* spare_files_suffix = ".spare";
+
 // A host with namespaces sees no file in these directories, and its own directory below the next
 // one.
 inline constexpr std::array host_private_directories{"/run", "/dev/shm"};

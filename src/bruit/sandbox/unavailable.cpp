@@ -14,6 +14,10 @@ struct Sandbox::State {
 };
 
 std::optional<std::string> sandbox_obstacle() { return "it needs Linux on x86-64 or arm64"; }
+std::string remember(const std::string&, const std::string&,
+                     const std::function<std::string()>& compute) {
+  return compute();
+}
 bool can_fix_addresses() { return false; }
 bool can_hide_counter() { return false; }
 std::vector<std::string> capabilities_that_root_lacks() { return {}; }

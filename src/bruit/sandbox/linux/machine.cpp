@@ -103,7 +103,10 @@ Machine::Machine(Neighbourhood& shared, Sandbox::Options options, TapeMode tape_
   clock.data().wall_offset = options.wall_offset;
   if (host) {
     if (!host->prepared_files.empty()) {
-      neighbourhood.prepared_files.merge(unpack_files(host->prepared_files, host->directory, view));
+      std::optional<SpareFiles> spare;
+      if (neighbourhood.tape_file) spare.emplace(host->prepared_files, host->directory);
+      neighbourhood.prepared_files.merge(
+          unpack_files(host->prepared_files, host->directory, view, spare ? &*spare : nullptr));
     }
     // As under Docker, a restart discards the lines that an entry point has appended.
     if (image() != nullptr && network() != nullptr) {

@@ -296,7 +296,7 @@ struct Neighbourhood {
   FileTimes file_times;
   std::vector<std::weak_ptr<FileWatcher>> watchers;  // of all sandboxes
   std::optional<OutsideLog> outside_log;
-  std::set<FileId> prepared_files;  // the regular ones of all hosts
+  std::set<FileId> prepared_files;  // the regular ones in the views of all hosts
   TapeOptions tapes;
   std::optional<TapeFile> tape_file;       // It is open if there are tapes.
   std::set<std::uint32_t> started_hosts;   // They are known only then.

@@ -86,6 +86,7 @@ bool Tracee::write(Word address, const void* data, std::size_t size) const {
 }
 
 std::string Tracee::read_path(Word address) const {
+  if (has_entered_ && address == known_path_.first) return known_path_.second;
   std::string path;
   std::array<char, 256> piece;  // An aligned piece never crosses the end of a page.
   while (path.size() < PATH_MAX) {
@@ -96,7 +97,18 @@ std::string Tracee::read_path(Word address) const {
     path.append(piece.data(), length);
     if (length < size) break;
   }
+  known_path_ = {address, path};
   return path;
+}
+
+const std::string& Tracee::working_directory() const {
+  if (!has_entered_ || known_directory_.empty()) known_directory_ = proc_link("cwd");
+  return known_directory_;
+}
+
+void Tracee::forget_paths() const {
+  known_path_ = {};
+  known_directory_.clear();
 }
 
 Word Tracee::patch(Word address, Word value) const {
@@ -125,11 +137,18 @@ void Tracee::block_signals(Word mask) const {
   ::ptrace(PTRACE_SETSIGMASK, tid_, sizeof mask, &mask);
 }
 
-void Tracee::resume(int signal) const { ::ptrace(PTRACE_CONT, tid_, nullptr, long{signal}); }
+void Tracee::resume(int signal) const {
+  forget_paths();
+  ::ptrace(PTRACE_CONT, tid_, nullptr, long{signal});
+}
 
-void Tracee::resume_until_return() const { ::ptrace(PTRACE_SYSCALL, tid_, nullptr, nullptr); }
+void Tracee::resume_until_return() const {
+  forget_paths();
+  ::ptrace(PTRACE_SYSCALL, tid_, nullptr, nullptr);
+}
 
 void Tracee::enter_call() {
+  forget_paths();
   call_ = registers();
   has_entered_ = true;
   has_other_first_argument_ = false;

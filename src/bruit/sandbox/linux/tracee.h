@@ -11,6 +11,7 @@
 #include <initializer_list>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "bruit/sandbox/linux/processor/abi.h"
 
@@ -48,6 +49,7 @@ class Tracee {
   // The target of /proc/TID/`name`, or of the link of a descriptor. It is empty if there is none.
   std::string proc_link(const std::string& name) const;
   std::string path_of(int descriptor) const;
+  const std::string& working_directory() const;
   // The flags of open() and the file offset of a descriptor; 0 if it is not open.
   Word flags_of(int descriptor) const;
   Word offset_of(int descriptor) const;
@@ -114,10 +116,15 @@ class Tracee {
   void reenter();
 
  private:
+  void forget_paths() const;
+
   pid_t tid_;
   Registers call_{};
   bool has_entered_ = false;  // The thread is stopped before its call, not after a substitute.
   bool has_other_first_argument_ = false;  // in the latest substitute of this call
+  // Up to six handlers ask for these before one call runs.
+  mutable std::pair<Word, std::string> known_path_;  // with its address
+  mutable std::string known_directory_;
 };
 
 }  // namespace bruit::sandbox

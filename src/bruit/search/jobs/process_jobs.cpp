@@ -17,6 +17,7 @@
 #include "bruit/platform/processes.h"
 #include "bruit/sandbox/private_files.h"
 #include "bruit/text/shell_word.h"
+#include "bruit/workbench/nodes/processes/prepared_files.h"
 #include "bruit/workbench/record/record_file.h"
 
 namespace bruit::workbench {
@@ -26,6 +27,8 @@ namespace fs = std::filesystem;
 
 // Between two looks at the processes.
 constexpr std::chrono::milliseconds look_interval{3};
+// A test in virtual time shares its stdout with no node, so that pipe tells when it ends.
+constexpr std::chrono::milliseconds long_look_interval{50};
 // Of a small test. Guess: three nodes in Python start in that time.
 constexpr std::chrono::milliseconds usual_computing{100};
 
@@ -164,11 +167,13 @@ void ProcessJobs::send_request(Job& job) {
 // A large record would otherwise pass at the rate of one full pipe per interval.
 void ProcessJobs::wait_for_pipes() const {
   std::vector<pollfd> pipes;
+  std::chrono::milliseconds interval = long_look_interval;
   for (const auto& [ticket, job] : running_) {
+    if (!job.is_output_open || job.test.time != HuntTime::virtual_time) interval = look_interval;
     if (job.is_output_open) pipes.push_back({job.process.standard_output(), POLLIN, 0});
     if (!job.unsent.empty()) pipes.push_back({job.process.standard_input(), POLLOUT, 0});
   }
-  ::poll(pipes.data(), static_cast<nfds_t>(pipes.size()), static_cast<int>(look_interval.count()));
+  ::poll(pipes.data(), static_cast<nfds_t>(pipes.size()), static_cast<int>(interval.count()));
 }
 
 // CPU time decides, so that a busy machine does not.
@@ -280,7 +285,9 @@ TestJobs::Done ProcessJobs::read_reply(std::uint64_t ticket, Job& job) {
 void ProcessJobs::discard(const fs::path& folder) {
   std::error_code ignored;
   const fs::path job = folder.parent_path().parent_path();
-  if (fs::equivalent(job.parent_path(), options_.folder, ignored)) remove_tree(job);
+  if (!fs::equivalent(job.parent_path(), options_.folder, ignored)) return;
+  if (options_.has_warm_starts) keep_spare_files(folder, options_.folder / prepared_files_name);
+  remove_tree(job);
 }
 
 }  // namespace bruit::workbench

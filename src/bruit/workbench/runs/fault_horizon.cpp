@@ -54,8 +54,7 @@ sandbox::TestProgress FaultHorizon::limits() const {
     limits[limit.first] = std::min(limits[limit.first], limit.second);
   };
   const Application& application = *engine_.options().environment.application;
-  const RequestControl& control = application.request_control;
-  if (control.kept_connection != 0 || control.isolated_shape) lower({counter_of_time, 0});
+  if (application.request_control != RequestControl()) lower({counter_of_time, 0});
   if (application.flags.repeats_setup) lower(from_start);
   for (const auto& [at, fault] : engine_.scenario().faults) {
     const Limit by_time(counter_of_time, at.count());

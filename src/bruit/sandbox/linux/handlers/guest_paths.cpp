@@ -13,6 +13,7 @@
 
 #include "bruit/sandbox/linux/calls.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
+#include "bruit/sandbox/linux/path_lookups.h"
 #include "bruit/text/read_number.h"
 
 namespace bruit::sandbox {
@@ -20,13 +21,6 @@ namespace {
 
 constexpr int only_path = O_PATH | O_CLOEXEC;
 constexpr int links_max = 40;  // as in Linux
-
-// The kernel's struct open_how.
-struct OpenHow {
-  Word flags = 0;
-  Word mode = 0;
-  Word resolve = 0;
-};
 
 Descriptor open_entry_of(const Tracee& tracee, const std::string& name) {
   return Descriptor(::open(tracee.proc_path(name).c_str(), only_path));
@@ -85,30 +79,15 @@ Descriptor walk_path(const Machine& machine, const Tracee& tracee, Descriptor at
 }  // namespace
 
 Descriptor open_guest_path(const Machine& machine, const Tracee& tracee, const GuestPath& path) {
-  constexpr Word without_links = 0x04;  // RESOLVE_NO_SYMLINKS
   std::string start = path.directory == AT_FDCWD ? "cwd" : "fd/" + std::to_string(path.directory);
   if (path.text.starts_with('/')) start = "root";
   Descriptor at = open_entry_of(tracee, start);
   const std::size_t first = path.text.find_first_not_of('/');
   if (first == std::string::npos) return at;
   // Most paths have no link, and take one call.
-  const OpenHow how{.flags = static_cast<Word>(only_path | (path.follows_link ? 0 : O_NOFOLLOW)),
-                    .resolve = without_links};
-  Descriptor file(static_cast<int>(
-      ::syscall(openat2_number, at.get(), path.text.c_str() + first, &how, sizeof how)));
+  Descriptor file = open_without_links(at.get(), path.text.c_str() + first, path.follows_link);
   if (file.is_open() || (errno == ENOENT && !path.text.starts_with("/proc/"))) return file;
   return walk_path(machine, tracee, std::move(at), path.text, path.follows_link);
-}
-
-Descriptor open_in_root(const Descriptor& root, const std::string& path, bool follows_link) {
-  constexpr Word in_root = 0x10;  // RESOLVE_IN_ROOT
-  const OpenHow how{.flags = static_cast<Word>(only_path | (follows_link ? 0 : O_NOFOLLOW)),
-                    .resolve = in_root};
-  long file = 0;
-  do {  // The kernel gives up if any process renames or mounts something during a step to "..".
-    file = ::syscall(openat2_number, root.get(), path.c_str(), &how, sizeof how);
-  } while (file < 0 && errno == EAGAIN);
-  return Descriptor(static_cast<int>(file));
 }
 
 GuestPath GuestPath::parent() const {
@@ -140,9 +119,9 @@ bool has_descriptors(std::string_view directory) {
 
 std::string absolute_path(const Tracee& tracee, int directory, const std::string& path) {
   if (path.starts_with('/')) return path;
-  const std::filesystem::path start =
-      directory == AT_FDCWD ? tracee.proc_link("cwd") : tracee.path_of(directory);
-  return start / path;
+  const std::string start =
+      directory == AT_FDCWD ? tracee.working_directory() : tracee.path_of(directory);
+  return start.empty() || start.ends_with('/') ? start + path : start + '/' + path;
 }
 
 std::optional<struct stat> status_of(const Machine& machine, const Thread& thread,

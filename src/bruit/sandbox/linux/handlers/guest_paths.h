@@ -61,9 +61,6 @@ std::optional<struct stat> status_of(const Machine& machine, const Thread& threa
 // The same for an O_PATH descriptor of the file, which is closed if the lookup fails.
 Descriptor open_guest_path(const Machine& machine, const Tracee& tracee, const GuestPath& path);
 
-// The same below the root directory of a sandbox. It is faster, but fails at the links of /proc.
-Descriptor open_in_root(const Descriptor& root, const std::string& path, bool follows_link);
-
 // The absolute path without links, as the program sees it. The last component need not exist. It is
 // empty if its directory does not.
 std::string resolved_path(const Machine& machine, const Tracee& tracee, GuestPath path);

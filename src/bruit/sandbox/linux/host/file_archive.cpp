@@ -79,7 +79,7 @@ class Archive {
   }
 
   // A directory gets its mode last, because that may forbid new entries.
-  std::set<FileId> unpack() {
+  std::set<FileId> unpack(const SpareFiles* spare) {
     std::set<FileId> files;
     std::vector<std::pair<std::string, ArchiveEntry>> directories;
     for (ArchiveEntry entry; ::read(file_.get(), &entry, sizeof entry) == sizeof entry;) {
@@ -87,11 +87,15 @@ class Archive {
       const DiskPlace place = place_of(path);
       if (entry.mode == 0) {
         if (!place.path.empty()) remove(path, place);
+      } else if (spare != nullptr && S_ISREG(entry.mode) && path.starts_with('.') &&
+                 spare->take(path, entry.size, entry.modified)) {
+        skip_extents();
       } else if (!create(place.path, entry)) {
         throw_error("cannot create the prepared file " + path);
       } else if (S_ISDIR(entry.mode)) {
         directories.emplace_back(path, entry);
-      } else if (const FileId file = set_attributes(place.path, entry); S_ISREG(entry.mode)) {
+      } else if (const FileId file = set_attributes(place.path, entry);
+                 S_ISREG(entry.mode) && !path.starts_with('.')) {
         files.insert(file);
       }
     }
@@ -152,6 +156,12 @@ class Archive {
     put(&last, sizeof last);
   }
 
+  void skip_extents() {
+    for (Extent extent; take(&extent, sizeof extent), extent.size != 0;) {
+      ::lseek(file_.get(), extent.size, SEEK_CUR);
+    }
+  }
+
   bool create(const std::string& path, const ArchiveEntry& entry) {
     if (S_ISDIR(entry.mode)) return ::mkdir(path.c_str(), S_IRWXU) == 0 || errno == EEXIST;
     if (S_ISLNK(entry.mode)) {
@@ -205,8 +215,8 @@ void pack_files(const std::string& archive, const std::string& directory, const 
 }
 
 std::set<FileId> unpack_files(const std::string& archive, const std::string& directory,
-                              const View* view) {
-  return Archive(archive, O_RDONLY, directory, view).unpack();
+                              const View* view, const SpareFiles* spare) {
+  return Archive(archive, O_RDONLY, directory, view).unpack(spare);
 }
 
 }  // namespace bruit::sandbox

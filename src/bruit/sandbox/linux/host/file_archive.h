@@ -8,6 +8,7 @@
 #include <string>
 
 #include "bruit/sandbox/linux/host/file_times.h"
+#include "bruit/sandbox/linux/host/spare_files.h"
 #include "bruit/sandbox/linux/view/view.h"
 
 namespace bruit::sandbox {
@@ -16,8 +17,8 @@ namespace bruit::sandbox {
 // host runs meanwhile. Both throw std::runtime_error.
 void pack_files(const std::string& archive, const std::string& directory, const View* view,
                 FileTimes& times);
-// Returns the regular files.
+// Returns the regular files in the view.
 std::set<FileId> unpack_files(const std::string& archive, const std::string& directory,
-                              const View* view);
+                              const View* view, const SpareFiles* spare = nullptr);
 
 }  // namespace bruit::sandbox

@@ -9,8 +9,8 @@
 #include <filesystem>
 
 #include "bruit/core/check.h"
-#include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/platform.h"
+#include "bruit/sandbox/linux/path_lookups.h"
 #include "bruit/sandbox/linux/throw_error.h"
 #include "bruit/sandbox/linux/view/layer_files.h"
 #include "bruit/sandbox/linux/view/view_plan.h"
@@ -196,11 +196,9 @@ void View::write_file(const std::string& path, std::string_view text) const {
 }
 
 DiskPlace View::place_of(const std::string& name) const {
-  constexpr std::uint64_t in_root_without_links = 0x14;  // RESOLVE_IN_ROOT | RESOLVE_NO_SYMLINKS
-  const std::array<std::uint64_t, 3> how{O_PATH | O_CLOEXEC, 0, in_root_without_links};
   const std::filesystem::path path = names_.path_of(name);
-  DiskPlace place{.directory = Descriptor(static_cast<int>(::syscall(
-                      openat2_number, root_.get(), path.parent_path().c_str(), &how, sizeof how)))};
+  DiskPlace place{.directory = look_up(root_.get(), path.parent_path().c_str(),
+                                       /*follows_link=*/true, resolves_in_root | resolves_no_link)};
   if (place.directory.is_open()) {
     place.path = own_link_of(place.directory) + "/" + path.filename().string();
   }

@@ -3,10 +3,12 @@
 // It begins at the upper layer, so that what other programs do to the machine's files meanwhile is
 // never taken for the host's change.
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 
+#include "bruit/sandbox/linux/path_lookups.h"
 #include "bruit/sandbox/linux/view/layer_files.h"
 #include "bruit/sandbox/linux/view/view.h"
 
@@ -19,7 +21,9 @@ bool is_unchanged_copy(const struct stat& own, const struct stat& real) {
          modification_of(own) == modification_of(real);
 }
 
+// Most paths have no link, and one call tells that.
 std::string without_links(const std::string& path) {
+  if (open_without_links(AT_FDCWD, path.c_str()).is_open() || errno == ENOENT) return path;
   std::error_code ignored;
   return std::filesystem::weakly_canonical(path, ignored);
 }
@@ -47,12 +51,17 @@ bool View::has_changed_copy(const std::string& path_on_machine) const {
     return is_file(status_at(place_of(path).path)) || is_file(status_at(path_on_machine));
   };
   if (is_in_joined_tree(path)) return has_file();
-  std::string nearest = path;  // that the upper layer has
+  // Most paths leave the upper layer at their first or second component.
+  std::string nearest;  // that the upper layer has
   struct stat upper{};
-  while (::lstat(upper_path(nearest).c_str(), &upper) != 0) {
-    nearest.erase(nearest.rfind('/'));
-    if (nearest.empty()) return false;
+  while (nearest.size() < path.size()) {
+    std::string longer = path.substr(0, path.find('/', nearest.size() + 1));
+    const struct stat status = status_at(upper_path(longer));
+    if (status.st_mode == 0) break;
+    nearest = std::move(longer);
+    upper = status;
   }
+  if (nearest.empty()) return false;
   if (S_ISDIR(upper.st_mode)
           ? !hides_lower_directory(upper_path(nearest))
           : is_unchanged_copy(upper, status_at(this->path_on_machine(nearest)))) {
@@ -111,7 +120,7 @@ std::optional<std::string> View::changed_entry(const std::string& directory,
   std::set<std::string> names;
   for (const std::filesystem::path& entry : entries) names.insert(entry.filename());
   for (const std::string& name : names) {
-    const std::string path = std::string(real).append("/").append(name);
+    const std::string path = std::filesystem::path(real) / name;
     if (auto changed = changed_file(path); changed && counts(*changed)) return changed;
     const bool is_directory = S_ISDIR(status_at(place.path + "/" + name).st_mode);
     if (is_directory == S_ISDIR(status_at(path).st_mode)) continue;

@@ -8,7 +8,7 @@
 #include <algorithm>
 
 #include "bruit/sandbox/linux/calls.h"
-#include "bruit/sandbox/linux/warm/record.h"
+#include "bruit/sandbox/record.h"
 
 #if defined(__x86_64__)
 // Makes r13 calls, whose seven words each are at r12, unless one fails. It then stops at getpid().

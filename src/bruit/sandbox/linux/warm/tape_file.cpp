@@ -93,4 +93,18 @@ std::optional<RecordReader> TapeFile::read(Place place) const {
 
 bool TapeFile::is_half_full() const { return end_of(file_) > size_limit_of(file_) / 2; }
 
+std::string remember(const std::string& file, const std::string& key,
+                     const std::function<std::string()>& compute) {
+  const TapeFile tapes(file);
+  std::optional<RecordReader> known = tapes.read(tapes.update(key).record);
+  if (known && known->take_text() == key) return std::string(known->rest());
+  std::string result = compute();
+  RecordWriter record;
+  record.put_text(key);
+  if (const auto place = result.empty() ? std::nullopt : tapes.append(record.bytes() + result)) {
+    tapes.update(key, [&](TapeFile::Entry& entry) { entry.record = *place; });
+  }
+  return result;
+}
+
 }  // namespace bruit::sandbox

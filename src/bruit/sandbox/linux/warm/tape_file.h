@@ -16,7 +16,7 @@
 #include <string_view>
 
 #include "bruit/sandbox/linux/platform.h"
-#include "bruit/sandbox/linux/warm/record.h"
+#include "bruit/sandbox/record.h"
 
 namespace bruit::sandbox {
 

@@ -8,6 +8,7 @@
 
 #include "bruit/sandbox/linux/calls.h"
 #include "bruit/sandbox/linux/handlers/guest_paths.h"
+#include "bruit/sandbox/linux/path_lookups.h"
 
 namespace bruit::sandbox {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "bruit/sandbox/linux/machine.h"
-#include "bruit/sandbox/linux/warm/record.h"
+#include "bruit/sandbox/record.h"
 
 namespace bruit::sandbox {
 

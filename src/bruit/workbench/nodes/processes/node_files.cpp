@@ -14,7 +14,7 @@ NodeFiles::NodeFiles(Program program, const TestOptions& options,
       options_(options),
       context_(context),
       log_folder_(log_folder),
-      node_folders_(std::filesystem::absolute(log_folder).parent_path() / "node-folders") {}
+      node_folders_(std::filesystem::absolute(log_folder).parent_path() / node_folders_name) {}
 
 Program NodeFiles::prepare(std::uint32_t node) {
   if (program_.wants_folder()) make_folder(node);

@@ -14,6 +14,8 @@
 
 namespace bruit::workbench {
 
+inline constexpr std::string_view node_folders_name = "node-folders";
+
 class NodeFiles {
  public:
   // Logs are `log_folder`/<node>.log, and directories are `log_folder`/../node-folders/<node>.

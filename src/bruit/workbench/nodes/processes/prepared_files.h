@@ -48,4 +48,8 @@ class PreparedFiles {
   std::filesystem::path folder_;
 };
 
+// Hands the directories of the prepared hosts of a run that has ended to later tests, which then
+// unpack only the files that it has changed. `folder` is SearchCache::prepared_files.
+void keep_spare_files(const std::filesystem::path& run_folder, const std::filesystem::path& folder);
+
 }  // namespace bruit::workbench
