@@ -63,8 +63,11 @@ class LongReplies(AgentTest):
         retained = numbers_of(self.writer.call("XRANGE", "t", "-", "+"))
 
         def expect(numbers, kept):
-            sent = numbers.index("expired")
-            self.assertEqual(numbers, list(range(sent)) + ["expired"] * (COUNT - sent - len(kept)) + kept)
+            """A socket's buffer may grow while entries are dropped, and the reply then goes on for a while."""
+            self.assertIn("expired", numbers)
+            self.assertEqual([place if each == "expired" else each for place, each in enumerate(numbers)],
+                             list(range(COUNT)))
+            self.assertEqual(numbers[COUNT - len(kept):], kept)
 
         entries = self.client.read()
         expect(numbers_of(entries), retained)
