@@ -211,6 +211,54 @@ TEST_F(ApplicationHunt, AWriteIsLateBeforeOtherRequests) {
   }
 }
 
+// The INSERT and its reply, on another connection and with the request sent at this time.
+std::vector<PacketRecord> further_write(Observations& seen, Duration sent, std::uint64_t order) {
+  std::vector packets{usual_run().packets.at(1), usual_run().packets.at(2)};
+  seen.disks.syncs.push_back({db, sent + 1ms, sent + 1ms, true, {}, "fsync()", "log"});
+  for (PacketRecord& packet : packets) {
+    packet.connection = 9;
+    packet.order = order++;
+    packet.sent = sent;
+    packet.at = sent += 1ms;
+  }
+  return packets;
+}
+
+TEST_F(ApplicationHunt, AReplyIsLateEarlyIfAConcurrentWriteCanOvertakeIt) {
+  kinds = {FaultKind::late};
+  add_read(seen);
+  seen.disks.syncs = {{db, 5ms, 5ms, true, {}, "fsync()", "log"}};
+  seen.packets.insert_range(seen.packets.end() - 1, further_write(seen, 14ms, 14));
+  const auto place = [&] {
+    const std::vector<std::string> all = aims();
+    return std::ranges::find(all, "late segment api db>api OK to SELECT") - all.begin();
+  };
+  EXPECT_EQ(place(), 2);
+  seen.segments.requests.push_back({"PUT /orders", 2, 17, 12ms, 17ms, 200});
+  EXPECT_EQ(place(), 1);
+}
+
+TEST_F(ApplicationHunt, TheFirstPassHoldsTheReplyToAReadWhileItsNeighbourWrites) {
+  kinds = {FaultKind::kill, FaultKind::race};
+  add_read(seen);
+  std::vector<std::string> early = aims();
+  early.resize(6);
+  EXPECT_THAT(early, Contains(testing::AllOf(HasSubstr("race pair"),
+                                             HasSubstr("reversed while db>api SELECT"))));
+}
+
+TEST_F(ApplicationHunt, TheFirstPassKillsAServiceAtTheMiddleWriteOfItsStart) {
+  kinds = {FaultKind::kill};
+  for (const Duration sent : {-10ms, -20ms, -30ms}) {
+    seen.packets.insert_range(seen.packets.begin(), further_write(seen, sent, 0));
+  }
+  std::vector<std::string> early = aims();
+  early.resize(5);
+  EXPECT_THAT(early, Contains("kill setup api between writes"));
+  const auto test = std::ranges::find(tests, SearchStage::setup, &HuntCase::stage);
+  EXPECT_EQ(test->scenario.faults.front().at, setup_origin + 1s - 19ms);
+}
+
 TEST_F(ApplicationHunt, AFaultThatAnotherStandsInForWaitsForTheSecondRound) {
   const std::vector<std::string> deferred{"pause packet db api>db COMMIT",
                                           "stop packet db api>db COMMIT",

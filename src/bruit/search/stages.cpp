@@ -342,12 +342,19 @@ constexpr auto stage_table = std::to_array<StageRow>({
 });
 
 // The middle of a load may be idle, so the first pass also has one kill and one pause at a packet.
+// It also has one overlap of two requests, and one kill between the writes of a start.
+bool is_once_in_first_pass(const Aim& aim) {
+  const bool kills = aim.kind == FaultKind::kill;
+  if (aim.site.place == Place::packet) return kills || aim.kind == FaultKind::pause;
+  if (aim.site.place == Place::setup) return kills && !aim.site.group.empty();
+  return aim.site.place == Place::pair;
+}
+
 // Returns the place of the aim's service among those that its kind strikes there, if it is new.
 std::optional<std::size_t> join_first_pass(SearchState& state, const Aim& aim) {
   if (aim.site.service == step_host_name) return std::nullopt;
   const Place place = aim.site.place;
-  const bool is_single =
-      place == Place::packet && (aim.kind == FaultKind::kill || aim.kind == FaultKind::pause);
+  const bool is_single = is_once_in_first_pass(aim);
   std::set<std::string>& services =
       state.first_pass[{aim.kind, is_single || place == Place::proxy ? place : Place::middle}];
   const bool is_new = (services.empty() || (!is_single && aim.site.service != all_services)) &&

@@ -67,7 +67,7 @@ struct SearchState {
   std::vector<HuntCase> struck;         // the tests of this round that have a fault of that pilot
   std::size_t planned = 0;              // tests of this round
   // The services that each kind of fault strikes in the first pass of this round. A fault behind a
-  // proxy or at a packet counts as a kind of its own.
+  // proxy counts as a kind of its own, as do those that the pass has only once.
   std::map<std::pair<FaultKind, StrikePlace>, std::set<std::string>> first_pass;
   std::map<StageLane, std::size_t> lane_sizes;  // the other tests of this round
 };

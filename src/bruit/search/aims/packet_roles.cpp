@@ -76,6 +76,19 @@ class PacketCourse {
   std::set<HostTime> writes_;
 };
 
+void mark_stale_replies(std::span<const PacketRecord> packets, const PacketCourse& course,
+                        std::vector<PacketRole>& roles) {
+  std::map<std::uint32_t, const PacketRecord*> next_writes;  // by receiver
+  for (std::size_t i = packets.size(); i-- > 0;) {
+    const PacketRecord& packet = packets[i];
+    if (roles[i].is_write) next_writes[packet.to] = &packet;
+    const PacketRecord* const write = next_writes[packet.from];
+    roles[i].may_become_stale = course.answers_read(i) && write != nullptr &&
+                                write->connection != packet.connection &&
+                                write->at - packet.sent < usual_segment_delay;
+  }
+}
+
 }  // namespace
 
 std::vector<PacketRole> roles_of(std::span<const PacketRecord> packets,
@@ -95,6 +108,7 @@ std::vector<PacketRole> roles_of(std::span<const PacketRecord> packets,
     reactions[*trigger].insert(packets[i].connection);
     if (!course.has_written_between(*trigger, i)) roles[i].only_reaction_to = trigger;
   }
+  mark_stale_replies(packets, course, roles);
   for (PacketRole& role : roles) {
     if (role.only_reaction_to && reactions[*role.only_reaction_to].size() > 1)
       role.only_reaction_to.reset();

@@ -20,6 +20,9 @@ struct PacketRole {
   // It answers a request that has changed no file, and its receiver at once sends one that does.
   // That write may rely on what was read.
   bool precedes_write = false;
+  // It answers a request that has changed no file, and its sender soon gets one on another
+  // connection that does. If it is late, it then brings an old value after that write.
+  bool may_become_stale = false;
   // The position of the packet to which this one is its sender's whole reaction: it follows at
   // once, with no change to a file and nothing on another connection.
   std::optional<std::size_t> only_reaction_to{};

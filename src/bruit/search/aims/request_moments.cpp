@@ -97,7 +97,7 @@ class RequestSurvey {
       if (second.needs_previous_reply) {
         dependent.insert(group);
       } else if (const std::optional<std::size_t> earlier = groups.add(group)) {
-        add_pair(group, courses, /*is_first=*/earlier == 0);
+        add_pair(group, courses, {first.only_reads, second.only_reads}, /*is_first=*/earlier == 0);
       }
     }
     std::erase_if(dependent, [&](const std::string& group) { return groups.has(group); });
@@ -247,17 +247,23 @@ class RequestSurvey {
     return holds;
   }
 
+  // Two writes may clash in any overlap. A read does harm only if it keeps what it has read, as in
+  // a cache, so its last reply is held first.
   void add_pair(const std::string& group,
-                const std::array<std::span<const NumberedSegment>, 2>& courses, bool is_first) {
+                const std::array<std::span<const NumberedSegment>, 2>& courses,
+                std::array<bool, 2> only_reads, bool is_first) {
     const NumberedSegment& own = courses.front().front();
     StrikeMoment moment = moment_at(own, is_first ? 0 : -1);
     if (own.packet->to == courses.back().front().packet->to) {
       moment.replica = other_replica(own.packet->to);
     }
-    add(StrikePlace::pair, own, group, moment);
+    StrikeMoment plain = moment;
+    if (std::ranges::contains(only_reads, true)) plain.promise -= 2;
+    add(StrikePlace::pair, own, group, plain);
     for (const bool is_reversed : {false, true}) {
       StrikeMoment held = moment;
       held.is_reversed = is_reversed;
+      if (is_reversed ? only_reads.back() : only_reads.front()) held.promise += 2;
       for (const auto& [name, hold] : holds_in(is_reversed ? courses.back() : courses.front())) {
         held.hold = hold;
         held.promise -= 2;

@@ -35,6 +35,30 @@ bool has_rival(std::span<const NumberedSegment> segments, std::size_t index) {
       });
 }
 
+// The times at which the load has more than one request open.
+class ConcurrentTimes {
+ public:
+  // The requests are in the order in which they were sent.
+  explicit ConcurrentTimes(std::span<const LoadRequest> requests) {
+    Duration busy_until = Duration::min();
+    for (const LoadRequest& request : requests) {
+      if (!request.ended) continue;
+      const Duration end = std::min(busy_until, *request.ended);
+      const bool is_new = ends_.empty() || ends_.rbegin()->first < end;
+      if (request.sent < end && is_new) ends_.emplace(end, request.sent);
+      busy_until = std::max(busy_until, *request.ended);
+    }
+  }
+
+  bool contain(Duration time) const {
+    const auto next = ends_.upper_bound(time);
+    return next != ends_.end() && next->second <= time;
+  }
+
+ private:
+  std::map<Duration, Duration> ends_;  // of the stretches, with their beginnings
+};
+
 // The kinds of call of one link, by their first words.
 class LinkKinds {
  public:
@@ -61,14 +85,22 @@ class LinkKinds {
   std::size_t count_ = 0;
 };
 
-std::set<std::uint64_t> orders_of_writes(const Observations& seen) {
+// By PacketRecord::order.
+std::map<std::uint64_t, PacketRole> roles_by_order(const Observations& seen) {
   const std::vector<PacketRecord> packets = with_data(seen.packets);
   const std::vector<PacketRole> roles = roles_of(packets, seen.disks);
-  std::set<std::uint64_t> orders;
-  for (std::size_t i = 0; i < packets.size(); ++i) {
-    if (roles[i].is_write) orders.insert(packets[i].order);
-  }
-  return orders;
+  std::map<std::uint64_t, PacketRole> by_order;
+  for (std::size_t i = 0; i < packets.size(); ++i) by_order.emplace(packets[i].order, roles[i]);
+  return by_order;
+}
+
+// A late request leaves its effect undone for longer, which matters most for a write. A late reply
+// only makes a client wait, unless a write overtakes it. The load itself mostly waits for each of
+// its requests.
+int promise_of_segment(const Pilot& pilot, const PacketRecord& packet, const PacketRole& role) {
+  const auto is_service = [&](std::uint32_t host) { return !pilot.services[host].empty(); };
+  if (packet.is_reply) return role.may_become_stale && is_service(packet.to) ? 2 : 0;
+  return (is_service(packet.from) ? 1 : 0) + (role.is_write ? 2 : 0);
 }
 
 }  // namespace
@@ -96,8 +128,6 @@ std::string kind_of_call(const PacketRecord& packet) {
                                : shape_of_message(packet.label);
 }
 
-// A late request leaves its effect undone for longer, which matters most for a write. A late reply
-// only makes a client wait. The load itself mostly waits for each of its requests.
 void add_segment_moments(Pilot& pilot, const Observations& seen,
                          const std::vector<std::string>& names) {
   const std::vector<NumberedSegment> segments = segments_of_load(pilot, seen);
@@ -118,16 +148,17 @@ void add_segment_moments(Pilot& pilot, const Observations& seen,
     }
     calls.push_back(links[link_of(*packet)].add(call.first, call.second));
   }
-  const std::set<std::uint64_t> writes = orders_of_writes(seen);
+  std::map<std::uint64_t, PacketRole> roles = roles_by_order(seen);
+  const ConcurrentTimes concurrent(seen.segments.requests);
   for (std::size_t i = 0; i < segments.size(); ++i) {
     const PacketRecord& packet = *segments[i].packet;
     const auto& [words, kind] = calls[i];
     const std::string link = link_of(packet);
     const std::string group(
         trim(fmt::format("{} {} {}", link, words, links[link].has_several(words) ? kind : "")));
-    const bool is_call = !packet.is_reply && !pilot.services[packet.from].empty();
-    const int promise = (has_rival(segments, i) ? promise_with_rival : 0) + (is_call ? 1 : 0) +
-                        (writes.contains(packet.order) ? 1 : 0);
+    const bool may_race = has_rival(segments, i) || concurrent.contain(packet.sent);
+    const int promise = (may_race ? promise_with_rival : 0) +
+                        promise_of_segment(pilot, packet, roles[packet.order]);
     pilot
         .moments[{
             StrikePlace::segment, names[packet.to], group, {names[packet.from], names[packet.to]}}]

@@ -9,7 +9,7 @@
 namespace bruit::workbench {
 
 // StrikeMoment::promise of a segment that may change places with one of another connection.
-inline constexpr int promise_with_rival = 3;
+inline constexpr int promise_with_rival = 4;
 
 std::vector<NumberedSegment> segments_of_load(const Pilot& pilot, const Observations& seen);
 StrikeMoment moment_at(const NumberedSegment& segment, int promise);

@@ -9,6 +9,7 @@
 
 #include "bruit/basics/sort_by.h"
 #include "bruit/search/aims/opening.h"
+#include "bruit/search/aims/packet_roles.h"
 #include "bruit/search/aims/request_moments.h"
 #include "bruit/search/aims/segment_moments.h"
 #include "bruit/search/other_seeds.h"
@@ -56,6 +57,26 @@ void add_setup_moments(Pilot& pilot, const Observations& seen) {
   for (auto& [service, all] : by_service) {
     sort_by(all, &StrikeMoment::at);
     pilot.moments[{StrikePlace::setup, service}] = std::move(all);
+  }
+}
+
+// A service that writes several times as it starts, as in a migration, has left its work half done
+// at the middle one.
+void add_setup_writes(Pilot& pilot, const Observations& seen) {
+  const std::vector<PacketRecord> packets = with_data(seen.packets);
+  const std::vector<PacketRole> roles = roles_of(packets, seen.disks);
+  std::map<std::string, std::vector<StrikeMoment>> by_service;
+  for (std::size_t i = 0; i < packets.size() && packets[i].precedes_load(); ++i) {
+    const PacketRecord& packet = packets[i];
+    const std::string& service = pilot.services[packet.from];
+    if (!roles[i].is_write || service.empty()) continue;
+    by_service[service].push_back({.at = setup_origin + seen.application.setup_length + packet.at,
+                                   .hosts = {packet.from},
+                                   .promise = 1});
+  }
+  for (const auto& [service, all] : by_service) {
+    if (all.size() < 2) continue;
+    pilot.moments[{StrikePlace::setup, service, "between writes"}] = {all[(all.size() - 1) / 2]};
   }
 }
 
@@ -174,7 +195,9 @@ class ApplicationSubject final : public SearchSubject {
     add_moments_of_services(pilot, seen, names, application());
     add_moments_of_dependencies(pilot, seen);
     pilot.services = with_jobs;
-    if (application().has_setup_faults) add_setup_moments(pilot, seen);
+    if (!application().has_setup_faults) return pilot;
+    add_setup_moments(pilot, seen);
+    add_setup_writes(pilot, seen);
     return pilot;
   }
 
