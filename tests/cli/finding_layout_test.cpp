@@ -101,6 +101,7 @@ TEST(PaceOfRound, FollowsTheBaselineRunAndBlamesOnlyALongLoad) {
   progress.rounds.load_length = std::chrono::milliseconds(38);
   progress.runs = 1;
   EXPECT_EQ(describe_pace_of_round(progress, true, 0.2), " of 110, about 25 s left");
+  EXPECT_EQ(describe_pace_of_round(progress, true, 0.8), " of 110, about 90 s left");
   EXPECT_EQ(describe_pace_of_round(progress, false, 6), " (a round has 110, about 11 min)");
   progress.runs = 10;
   EXPECT_EQ(describe_pace_of_round(progress, true, 24), " of 110, about 40 min left");

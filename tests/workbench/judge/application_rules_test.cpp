@@ -62,6 +62,24 @@ std::string story_of_separate_body(const char* faults, Duration body_at, bool is
   return test.violations()["check-failed"];
 }
 
+TEST(ApplicationSteps, AReplyAtTheFaultHasTheNameOfItsRequest) {
+  Judged test{.faults = db_crashes};
+  test.fail_check("error: no such order");
+  test.seen.packets = {
+      {.at = 400ms, .from = db, .to = api, .size = 9, .connection = 1, .label = "BRPOP"},
+      {.at = 500ms,
+       .from = api,
+       .to = db,
+       .size = 9,
+       .is_reply = true,
+       .sent = 499ms,
+       .connection = 1,
+       .order = 1,
+       .label = "a list of 2"}};
+  EXPECT_THAT(test.violations()["check-failed"],
+              HasSubstr("was \"a list of 2\", in reply to \"BRPOP\"."));
+}
+
 TEST(ApplicationSteps, ASeparateBodyHasTheNameOfItsRequest) {
   EXPECT_THAT(story_of_separate_body(db_crashes, 450ms, false),
               HasSubstr("db had not answered the request \"PUT /ada\" of api."));

@@ -105,8 +105,15 @@ std::string describe_words_of(const PacketRecord& packet, const Observations& se
     return fmt::format(" The packet at that moment was a part of {}.", head.quoted_name());
   }
   if (packet.name().empty()) return {};
-  return fmt::format(" The packet at that moment {} {}.",
-                     packet.label.empty() ? "began with" : "was", packet.quoted_name());
+  const auto request = std::ranges::find_last_if(seen.packets, [&](const PacketRecord& each) {
+    return each.connection == packet.connection && each.has_data() && !each.is_reply &&
+           each.at <= packet.sent;
+  });
+  const std::string asked =
+      packet.is_reply && !request.empty() ? name_after_request(request.front(), seen.packets) : "";
+  return fmt::format(" The packet at that moment {} {}{}{}.",
+                     packet.label.empty() ? "began with" : "was", packet.quoted_name(),
+                     asked.empty() ? "" : ", in reply to", asked);
 }
 
 std::string describe_disk_state(const DiskState& state) {

@@ -189,8 +189,8 @@ std::string describe_pace_of_round(const workbench::HuntProgress& progress, bool
   const std::uint64_t size = progress.rounds.size;
   if (size == 0 || progress.phase != workbench::HuntProgress::Phase::search) return {};
   const auto time_of = [](double seconds) {
-    return seconds < 55 ? fmt::format("{:.0f} s", 5 * std::ceil(seconds / 5))
-                        : fmt::format("{:.0f} min", std::round(seconds / 60));
+    return seconds < 115 ? fmt::format("{:.0f} s", 5 * std::ceil(seconds / 5))
+                         : fmt::format("{:.0f} min", std::round(seconds / 60));
   };
   if (!ends_after_round) {
     return fmt::format(" (a round has {}, about {})", size,
@@ -207,6 +207,13 @@ std::string describe_pace_of_round(const workbench::HuntProgress& progress, bool
 std::string describe_doubts_of_round(const workbench::HuntProgress& progress) {
   if (!progress.rounds.blind_check.empty()) return "; the check passes without services";
   return progress.rounds.direct_stores.empty() ? "" : "; code in the load is never crashed";
+}
+
+std::string describe_rest_of_round(const HuntProgress& progress) {
+  if (!is_in_first_round(progress)) return {};
+  return fmt::format(
+      "The rest of the round, which has up to {}, has not run. Search again after the fix.\n",
+      count_of(progress.rounds.size, "test"));
 }
 
 std::string describe_rounds(const workbench::HuntProgress& progress,

@@ -14,7 +14,8 @@ std::string describe_pace_of_round(const workbench::HuntProgress& progress, bool
                                    double seconds_per_test);
 // What that line adds once the search cannot end clean, so that its user need not wait for that.
 std::string describe_doubts_of_round(const workbench::HuntProgress& progress);
-// Whole lines.
+// These two return whole lines. The first is for a search that has found a failure.
+std::string describe_rest_of_round(const workbench::HuntProgress& progress);
 std::string describe_rounds(const workbench::HuntProgress& progress,
                             const workbench::HuntPlan& plan);
 boost::json::object rounds_json(const workbench::HuntProgress& progress,
