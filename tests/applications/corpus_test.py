@@ -80,7 +80,7 @@ class Corpus(CorpusCase, unittest.TestCase):
         self.assert_finds("beanstalkd", "the acknowledged job 0 is lost", "--kinds", "power-cut", tests_max=None)
 
     def test_knex_migration(self):
-        self.assert_finds("knex-migration", "(?s)does not start.*locked", tests_max=None)
+        self.assert_finds("knex-migration", "(?s)does not start.*locked")
 
     def test_registry_tag(self):
         self.assert_finds("registry-tag", "(?s)registry was killed just before .*link.*500", tests_max=None)

@@ -59,13 +59,13 @@ class Races(CorpusCase, unittest.TestCase):
         self.assert_finds("nginx-keep-alive", "just as api closed it.*502", *IDLE, tests_max=None)
 
     def test_stale_cache_fill(self):
-        self.assert_finds("stale-cache-fill", "select cents.*late.*is shown", tests_max=None)
+        self.assert_finds("stale-cache-fill", "select cents.*late.*is shown")
 
     def test_stale_cache_fill_with_a_sequential_load(self):
         name = "stale-cache-fill-in-turn"
         for seed in SEEDS:
             with self.subTest(seed=seed):
-                results = self.bruit("hunt", name, "--seed", seed, "--kinds", "race", status=1)
+                results = self.bruit("hunt", name, "--seed", seed, status=1)
                 self.assertRegex(results["why"], '(?s)"GET /price" and "PUT /7" to app overlapped.*is shown')
         self.bruit("replay", name, results["finding"], status=1)
         self.bruit("hunt", name, "--seed", 1, "--kinds", "race", status=0, release="fixed")

@@ -1,6 +1,6 @@
 """What a default round costs, how soon it finds the known bugs, and that it accuses no correct application.
 
-scripts/check-applications provides the programs. The figures of release 0.9.0 are those of seed 1.
+scripts/check-applications provides the programs. The figures of release 0.10.0 are those of seed 1.
 """
 import os
 import statistics
@@ -11,14 +11,8 @@ from corpus_test import CORPUS, FOUND_AFTER, CorpusCase
 from examples_test import EXAMPLES
 from races_test import IDLE
 
-ROUND_SIZES_OF_0_9 = {"shop": 149, "signup": 144, "jobs": 294, "lock": 155, "payments": 259}
-FOUND_AFTER_IN_0_9 = {
-    "corpus": {"bee-queue": 2, "bullmq": 2, "postgres-js": 2, "socketio-postgres-adapter": 2, "redis-sentinel": 3,
-               "beanstalkd": 5, "knex-migration": 31, "registry-tag": 27},
-    "races": {"passport-redirect": 8, "bull-finished": 17, "job-before-commit": 9, "double-top-up": 10,
-              "find-or-create": 18, "eventsource-split": 6, "stale-cache-fill": 38, "knex-idle": 19,
-              "nginx-keep-alive": 62},
-}
+ROUND_SIZES_OF_0_10 = {"shop": 158, "signup": 179, "jobs": 334, "lock": 235, "payments": 305}
+EARLY_TESTS = 40
 FLAGS = {"beanstalkd": ["--kinds", "power-cut"], "knex-idle": IDLE, "nginx-keep-alive": IDLE}
 
 
@@ -45,27 +39,27 @@ class RoundCase(CorpusCase):
 
 
 class Costs(RoundCase, unittest.TestCase):
-    def test_the_rounds_of_the_examples_have_at_most_half_as_many_tests_more(self):
+    def test_the_rounds_of_the_examples_have_not_grown(self):
         size = 0
-        for name in ROUND_SIZES_OF_0_9:
+        for name in ROUND_SIZES_OF_0_10:
             self.use(EXAMPLES / name)
             # The first test tells how many the round may have.
             results = self.bruit("hunt", "bruit", "--seed", 1, "--tests", 1, status=2, release="fixed")
             size += results["application"]["round_size"]
-        show(f"up to {size} tests, against {sum(ROUND_SIZES_OF_0_9.values())}")
-        self.assertLessEqual(size, 1.5 * sum(ROUND_SIZES_OF_0_9.values()))
+        show(f"up to {size} tests, against {sum(ROUND_SIZES_OF_0_10.values())}")
+        self.assertLessEqual(size, sum(ROUND_SIZES_OF_0_10.values()))
 
-    def test_the_known_bugs_need_at_most_twice_as_many_tests_in_the_median(self):
-        ratios = []
-        for folder, counts in FOUND_AFTER_IN_0_9.items():
+    def test_nine_tenths_of_the_known_bugs_are_found_early(self):
+        counts = []
+        for folder in "corpus", "races":
             self.use(CORPUS.parent / folder)
-            for name, count in counts.items():
+            for name in sorted({file.stem for file in self.files.glob("*.toml")} - {"gearman"}):
                 if name not in FOUND_AFTER:
                     FOUND_AFTER[name] = self.bruit("hunt", name, "--seed", 1, "--shrink-tests", 0,
                                                    *FLAGS.get(name, []), status=1)["found_after"]
-                ratios.append(FOUND_AFTER[name] / count)
-        show(f"median {statistics.median(ratios):.2f}, worst {max(ratios):.2f}")
-        self.assertLessEqual(statistics.median(ratios), 2)
+                counts.append(FOUND_AFTER[name])
+        show(f"median {statistics.median(counts)}, maximum {max(counts)}")
+        self.assertGreaterEqual(sum(count <= EARLY_TESTS for count in counts), 0.9 * len(counts))
 
 
 class NoFalseAlarm(RoundCase, unittest.TestCase):

@@ -229,13 +229,15 @@ TEST_F(ApplicationHunt, AReplyIsLateEarlyIfAConcurrentWriteCanOvertakeIt) {
   add_read(seen);
   seen.disks.syncs = {{db, 5ms, 5ms, true, {}, "fsync()", "log"}};
   seen.packets.insert_range(seen.packets.end() - 1, further_write(seen, 14ms, 14));
-  const auto place = [&] {
+  EXPECT_EQ(aims().at(1), "late segment api db>api OK to SELECT");
+  const auto reads_first = [&] {
     const std::vector<std::string> all = aims();
-    return std::ranges::find(all, "late segment api db>api OK to SELECT") - all.begin();
+    return std::ranges::find(all, "late segment db api>db SELECT") <
+           std::ranges::find(all, "late segment db api>db COMMIT");
   };
-  EXPECT_EQ(place(), 2);
+  EXPECT_FALSE(reads_first());
   seen.segments.requests.push_back({"PUT /orders", 2, 17, 12ms, 17ms, 200});
-  EXPECT_EQ(place(), 1);
+  EXPECT_TRUE(reads_first());
 }
 
 TEST_F(ApplicationHunt, TheFirstPassHoldsTheReplyToAReadWhileItsNeighbourWrites) {

@@ -176,6 +176,35 @@ print(found, later.getsockname(), os.readlink(f"/proc/self/fd/{later.fileno()}")
                           "command": self.script("import asyncio\nprint(open('settings').read())") + STAY}})
         self.assert_is_same(warm_starts=1)
 
+    def test_only_unchanged_prepared_files_pass_to_the_next_test(self):
+        """The many later files let the clock of the file system advance before the service starts."""
+        real = self.put("real/linked", "made\n")
+        prepare = ("cp -pR real $BRUIT_DIR; cd $BRUIT_DIR; echo made | tee kept forged; "
+                   "seq -f z%g 2000 | xargs touch")
+        command = ("cd $BRUIT_DIR; cat kept forged real/linked; touch -r forged time; echo edit > forged; "
+                   f"touch -r time forged; rm -r real; ln -s {real.parent} real")
+        self.write({"s": {"prepare": prepare, "command": command + STAY}})
+        prepared, folder = self.top / "prepared", self.directory / "store/latest/node-folders/s"
+        self.run_warm("--prepared-files", prepared)
+        inode = (folder / "kept").stat().st_ino
+        folder.rename(prepared / "s.files.spare")
+        self.run_warm("--prepared-files", prepared)
+        self.assertEqual(self.said_by("s"), ["made"] * 3)
+        self.assertEqual(((folder / "kept").stat().st_ino, real.exists()), (inode, True))
+
+    def test_the_overlaps_of_two_requests_share_their_rehearsal(self):
+        loads = self.put("out/loads", "")
+        get = (f"{PYTHON} -c 'import http.client; server = http.client.HTTPConnection(\"s\"); "
+                "server.request(\"GET\", \"/%s\"); server.getresponse()'")
+        self.write({"s": f"{PYTHON} -m http.server 80"}, shared=["out"], setup=get % "up",
+                   load=f"echo >> out/loads; {get % 'one'}; {get % 'two'}")
+        self.run_warm(*self.faults("0s overlap test -> s segment 1"))
+        faults = self.faults("0s overlap test -> s segment 1 reversed apart")
+        warm = self.run_warm(*faults)
+        self.assertEqual(loads.read_text().count("\n"), 3)
+        self.assertEqual(warm[:2], self.observe(self.run_application("--no-report", *faults))[:2])
+        self.assertRegex(str(self.output("s")), "/two.*/one")
+
     def test_a_file_that_the_test_has_written_is_read_again(self):
         self.put("count", "")
         self.write({"s": self.script("import asyncio\nprint(open('count').read(), open('count', 'a').write('x'))")

@@ -26,8 +26,8 @@ struct TapeOptions {
 // The file grows no further than this, and leaves at least its own size free on its disk.
 inline constexpr std::uint64_t tape_bytes_max = std::uint64_t{4} << 30U;
 
-// Returns the result that a test of the search has stored for the key, or else computes it. An empty
-// result is not stored.
+// Returns the result that a test of the search has stored for the key, or else computes it. An
+// empty result is not stored.
 std::string remember(const std::string& file, const std::string& key,
                      const std::function<std::string()>& compute);
 

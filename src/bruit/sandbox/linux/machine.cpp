@@ -103,10 +103,8 @@ Machine::Machine(Neighbourhood& shared, Sandbox::Options options, TapeMode tape_
   clock.data().wall_offset = options.wall_offset;
   if (host) {
     if (!host->prepared_files.empty()) {
-      std::optional<SpareFiles> spare;
-      if (neighbourhood.tape_file) spare.emplace(host->prepared_files, host->directory);
-      neighbourhood.prepared_files.merge(
-          unpack_files(host->prepared_files, host->directory, view, spare ? &*spare : nullptr));
+      neighbourhood.prepared_files.merge(unpack_files(host->prepared_files, host->directory, view,
+                                                      neighbourhood.tape_file.has_value()));
     }
     // As under Docker, a restart discards the lines that an entry point has appended.
     if (image() != nullptr && network() != nullptr) {

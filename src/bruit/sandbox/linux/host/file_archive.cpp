@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <optional>
 #include <vector>
 
+#include "bruit/sandbox/linux/host/spare_files.h"
 #include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/throw_error.h"
 
@@ -79,7 +81,7 @@ class Archive {
   }
 
   // A directory gets its mode last, because that may forbid new entries.
-  std::set<FileId> unpack(const SpareFiles* spare) {
+  std::set<FileId> unpack(const std::optional<SpareFiles>& spare) {
     std::set<FileId> files;
     std::vector<std::pair<std::string, ArchiveEntry>> directories;
     for (ArchiveEntry entry; ::read(file_.get(), &entry, sizeof entry) == sizeof entry;) {
@@ -87,7 +89,7 @@ class Archive {
       const DiskPlace place = place_of(path);
       if (entry.mode == 0) {
         if (!place.path.empty()) remove(path, place);
-      } else if (spare != nullptr && S_ISREG(entry.mode) && path.starts_with('.') &&
+      } else if (spare && S_ISREG(entry.mode) && path.starts_with('.') &&
                  spare->take(path, entry.size, entry.modified)) {
         skip_extents();
       } else if (!create(place.path, entry)) {
@@ -215,7 +217,9 @@ void pack_files(const std::string& archive, const std::string& directory, const 
 }
 
 std::set<FileId> unpack_files(const std::string& archive, const std::string& directory,
-                              const View* view, const SpareFiles* spare) {
+                              const View* view, bool uses_spare_files) {
+  std::optional<SpareFiles> spare;
+  if (uses_spare_files) spare.emplace(archive, directory);
   return Archive(archive, O_RDONLY, directory, view).unpack(spare);
 }
 

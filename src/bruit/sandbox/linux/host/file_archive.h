@@ -8,7 +8,6 @@
 #include <string>
 
 #include "bruit/sandbox/linux/host/file_times.h"
-#include "bruit/sandbox/linux/host/spare_files.h"
 #include "bruit/sandbox/linux/view/view.h"
 
 namespace bruit::sandbox {
@@ -17,8 +16,8 @@ namespace bruit::sandbox {
 // host runs meanwhile. Both throw std::runtime_error.
 void pack_files(const std::string& archive, const std::string& directory, const View* view,
                 FileTimes& times);
-// Returns the regular files in the view.
+// Returns the regular files in the view. spare_files.h explains the flag.
 std::set<FileId> unpack_files(const std::string& archive, const std::string& directory,
-                              const View* view, const SpareFiles* spare = nullptr);
+                              const View* view, bool uses_spare_files = false);
 
 }  // namespace bruit::sandbox

@@ -23,8 +23,8 @@ SpareFiles::SpareFiles(std::string archive, std::string directory)
 SpareFiles::~SpareFiles() {
   std::error_code ignored;
   std::filesystem::remove_all(taken_, ignored);
-  const Descriptor stamp(
-      ::open(stamp_of(directory_).c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, S_IRUSR | S_IWUSR));
+  const Descriptor stamp(::open(stamp_of(directory_).c_str(),
+                                O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, S_IRUSR | S_IWUSR));
 }
 
 std::string SpareFiles::stamp_of(const std::string& directory) const {

@@ -9,8 +9,8 @@
 #include <filesystem>
 
 #include "bruit/core/check.h"
-#include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/path_lookups.h"
+#include "bruit/sandbox/linux/platform.h"
 #include "bruit/sandbox/linux/throw_error.h"
 #include "bruit/sandbox/linux/view/layer_files.h"
 #include "bruit/sandbox/linux/view/view_plan.h"
