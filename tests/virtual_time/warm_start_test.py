@@ -195,7 +195,7 @@ print(found, later.getsockname(), os.readlink(f"/proc/self/fd/{later.fileno()}")
     def test_the_overlaps_of_two_requests_share_their_rehearsal(self):
         loads = self.put("out/loads", "")
         get = (f"{PYTHON} -c 'import http.client; server = http.client.HTTPConnection(\"s\"); "
-                "server.request(\"GET\", \"/%s\"); server.getresponse()'")
+               "server.request(\"GET\", \"/%s\"); server.getresponse()'")
         self.write({"s": f"{PYTHON} -m http.server 80"}, shared=["out"], setup=get % "up",
                    load=f"echo >> out/loads; {get % 'one'}; {get % 'two'}")
         self.run_warm(*self.faults("0s overlap test -> s segment 1"))
