@@ -32,4 +32,10 @@ std::string to_string(const Address& address) {
   return (is_ipv6 ? '[' + address.host + ']' : address.host) + ':' + std::to_string(address.port);
 }
 
+boost::asio::ip::address plain_address(const boost::asio::ip::tcp::endpoint& endpoint) {
+  boost::asio::ip::address ip = endpoint.address();
+  if (!ip.is_v6() || !ip.to_v6().is_v4_mapped()) return ip;
+  return boost::asio::ip::make_address_v4(boost::asio::ip::v4_mapped, ip.to_v6());
+}
+
 }  // namespace bruit::mesh::detail

@@ -11,6 +11,7 @@
 #include <utility>
 #include <variant>
 
+#include "bruit/mesh/address.h"
 #include "bruit/mesh/limits.h"
 
 namespace bruit::mesh::detail {
@@ -20,12 +21,6 @@ namespace {
 // the period has passed.
 constexpr std::size_t logged_max = 256;
 constexpr Duration logged_period = std::chrono::hours(1);
-
-boost::asio::ip::address plain_address(const Tcp::endpoint& endpoint) {
-  boost::asio::ip::address ip = endpoint.address();
-  if (!ip.is_v6() || !ip.to_v6().is_v4_mapped()) return ip;
-  return boost::asio::ip::make_address_v4(boost::asio::ip::v4_mapped, ip.to_v6());
-}
 
 // It sends no packet. Binding alone would succeed on a host that allows foreign addresses, and
 // listing the interfaces needs a kind of socket that the systemd unit forbids.
