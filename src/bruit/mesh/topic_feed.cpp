@@ -260,20 +260,25 @@ Gap TopicFeed::merge_gaps(std::uint64_t first, std::uint64_t end) const {
 
 // The values of a long log are scattered over the memory, and a reader would wait for each in turn.
 void TopicFeed::prefetch(const Place& place, std::size_t count, bool is_reversed) const {
-  if (place.label.empty() || count < 2) return;
+  if (count < 2) return;
+  const auto prefetch_among = [&](std::uint64_t first, std::uint64_t end, const auto& position_of) {
+    const std::uint64_t size =
+        std::min<std::uint64_t>({count, std::max(first, end) - first, prefetched_values_max});
+    if (is_reversed) first = end - size;
+    for (std::uint64_t index = first; index < first + size; ++index) {
+      core::prefetch_line(&feed_.at(position_of(index)));
+    }
+    for (std::uint64_t index = first; index < first + size; ++index) {
+      const core::Entry* const entry = feed_.at(position_of(index)).entry();
+      if (entry != nullptr) core::prefetch_line(entry->value.bytes().data());
+    }
+  };
+  if (place.label.empty()) {
+    return prefetch_among(std::max(place.position, first_), end_of(place), std::identity());
+  }
   const Positions& positions = positions_of(place);
-  std::size_t first = count_below(positions, place.position);
-  std::size_t end = std::max(first, count_below(positions, end_of(place)));
-  count = std::min({count, end - first, prefetched_values_max});
-  if (is_reversed) first = end - count;
-  end = first + count;
-  for (std::size_t index = first; index < end; ++index) {
-    core::prefetch_line(&feed_.at(positions[index]));
-  }
-  for (std::size_t index = first; index < end; ++index) {
-    const core::Entry* const entry = feed_.at(positions[index]).entry();
-    if (entry != nullptr) core::prefetch_line(entry->value.bytes().data());
-  }
+  prefetch_among(count_below(positions, place.position), count_below(positions, end_of(place)),
+                 [&](std::uint64_t index) { return positions[static_cast<std::size_t>(index)]; });
 }
 
 void TopicFeed::pass_value(std::uint64_t position, const OnValue& on_value) const {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bruit/core/check.h"
+#include "bruit/core/prefetch.h"
 
 namespace bruit::core {
 namespace {
@@ -140,6 +141,9 @@ Time Feed::trim_to(std::size_t entries, Duration gap_age_max, Time now) {
 }
 
 void Feed::drop_oldest() {
+  // The oldest items have left the processor's caches, and lie in small blocks far apart.
+  constexpr std::size_t ahead = 16;
+  if (end_ - first_ > ahead) prefetch_line(&items_[ahead]);
   const Item& oldest = items_.front();
   ++first_;
   if (!oldest.is_history) only_history_from_ = first_;

@@ -26,7 +26,7 @@ constexpr int reads_before_read_ahead = 2;
 struct Extent {
   sqlite3_int64 offset = 0;
   int size = 0;
-  std::array<char, call_bytes_max> bytes{};
+  alignas(64) std::array<char, call_bytes_max> bytes{};  // An unaligned copy can be much slower.
 
   sqlite3_int64 end() const { return offset + size; }
   bool contains(sqlite3_int64 first, int count) const {
