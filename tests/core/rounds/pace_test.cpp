@@ -58,6 +58,14 @@ TEST(F9Pace, IsTheLongerOfTwoRoundTripsAndTheTimeOfOneScatter) {
   EXPECT_EQ(rounds::paced_departure(options, 21, 1ms, sent, sent), sent + 4ms);
 }
 
+TEST(F9Pace, OnlyALargeJitterLowersTheAllowance) {
+  const Time sent(1s);
+  const RoundsOptions options{.budget = {}, .message_allowance = 1000};
+  EXPECT_EQ(rounds::paced_departure(options, 21, 5ms, sent, sent, 6ms), sent + 20ms);
+  EXPECT_EQ(rounds::paced_departure(options, 21, 5ms, sent, sent, 12ms), sent + 40ms);
+  EXPECT_EQ(rounds::paced_departure(options, 3, 5ms, sent, sent, 12ms), sent + 10ms);
+}
+
 TEST(F9Pace, AValueWaitsForAtMostOnePaceInEachDirection) {
   for (const int rate : {10, 1000, 10'000}) {
     EXPECT_LE(measure(with_allowance(4000, 3, 50us), rate).slowest, 2 * (500us + 50us)) << rate;

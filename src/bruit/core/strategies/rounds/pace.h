@@ -12,8 +12,14 @@
 namespace bruit::core::rounds {
 
 // The time of the allowance that one scatter takes. `count` is the number of members.
-inline Duration scatter_time(const RoundsOptions& options, std::uint32_t count) {
-  const Duration one_message = Duration(std::chrono::seconds(1)) / options.message_allowance;
+//
+// `jitter` is by how much a late message exceeds the usual latency. A large one shows that hosts or
+// links are short of capacity, so it lowers the allowance.
+inline Duration scatter_time(const RoundsOptions& options, std::uint32_t count,
+                             Duration jitter = {}) {
+  const Duration one_message =
+      std::max(Duration(std::chrono::seconds(1)) / options.message_allowance,
+               jitter / timing::messages_per_jitter_max);
   return std::int64_t{std::min(count - 1, options.fan_out)} * one_message;
 }
 
@@ -23,9 +29,9 @@ inline Duration scatter_time(const RoundsOptions& options, std::uint32_t count) 
 // Two RTTs bound the messages on a slow link, where sending more often gains little. They also
 // lengthen the batches of an overloaded cluster, because its RTT includes its queues.
 inline Time paced_departure(const RoundsOptions& options, std::uint32_t count, Duration round_trip,
-                            Time sent_at, Time now) {
+                            Time sent_at, Time now, Duration jitter = {}) {
   if (options.message_allowance == 0) return timing::never;
-  const Duration pace = std::max(2 * round_trip, scatter_time(options, count));
+  const Duration pace = std::max(2 * round_trip, scatter_time(options, count, jitter));
   return std::max(std::min(sent_at, now) + pace, now);
 }
 
