@@ -1,12 +1,16 @@
 #!/usr/bin/env python3
 """Compares the broadcast of bruit-agent with that of Valkey and NATS, on loopback. Needs Linux and root.
 
-Every server has a publisher and a subscriber, which fanout_client.cpp connects over TCP. It verifies every message and
-its order. Messages have 128 bytes, except in the phase 16kB. A system that retains messages keeps 16 MiB, which a
+Every server has a subscriber and a publisher, except that Valkey's publishers all use its primary. fanout_client.cpp
+connects them over TCP, and verifies every message and its order. A system that retains messages keeps 16 MiB, which a
 warm-up fills. The rows take turns, and each figure is the median of the runs. CPU time is that of all servers, per
 delivery. Packets and bytes are those between the servers, and like the device's writes they are per message.
 
-valkey-server, nats-server, openssl and fanout-client must be on the PATH. bench/README.md describes the rows.
+In the phases 100, 1k and 20k, all publishers together send so many messages per second. In max and 16kB they saturate
+the servers, and in waitaof each of 100 messages per second is followed by WAITAOF 1 1. Messages have 128 bytes, except
+in 16kB.
+
+valkey-server, nats-server, openssl, unshare, ip and fanout-client must be on the PATH.
 """
 import argparse
 import contextlib
@@ -187,15 +191,17 @@ def print_table(title: str, rows: dict[str, list[Figures]]) -> None:
 def main() -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # The exit stops the servers.
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("rows", nargs="*", default=["agent", "valkey", "nats"])
-    parser.add_argument("--servers", default="3,10,25", help="Run clusters of these sizes")
-    parser.add_argument("--phases", default="100,1k,20k,max", help=f"Run these of {', '.join(PHASES)}")
-    parser.add_argument("--seconds", type=float, default=1, help="Run each phase for this long")
-    parser.add_argument("--runs", type=int, default=5, help="Start each row this often")
+    parser.add_argument("rows", nargs="*", default=["agent", "valkey", "nats"],
+                        help="Run these rows of bench/README.md (default: agent valkey nats)")
+    parser.add_argument("--servers", default="3,10,25", help="Run clusters of these sizes (default: %(default)s)")
+    parser.add_argument("--phases", default="100,1k,20k,max", help="Run these phases (default: %(default)s)")
+    parser.add_argument("--seconds", type=float, default=1, help="Run each phase for this long (default: 1)")
+    parser.add_argument("--runs", type=int, default=5, help="Start each row this often (default: 5)")
     parser.add_argument("--agent", action="append", default=["agent=build/release/bin/bruit-agent"],
-                        metavar="NAME=PATH,...", help="Define the rows NAME and NAME-disk, whose agents run these "
-                        "programs in turn")
-    parser.add_argument("--directory", default="/var/tmp", help="Keep the servers' data here, on a block device")
+                        metavar="NAME=PATH,...", help="Define the rows NAME and NAME-disk, whose agents are a mix "
+                        "of these programs (default: agent=build/release/bin/bruit-agent)")
+    parser.add_argument("--directory", default="/var/tmp",
+                        help="Keep the servers' data here, on a block device (default: %(default)s)")
     options = parser.parse_args()
     rows, phases = rows_of(options.agent), options.phases.split(",")
     if unknown := {*options.rows} - rows.keys() | {*phases} - PHASES.keys():
