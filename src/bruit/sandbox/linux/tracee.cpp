@@ -14,6 +14,7 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <unordered_map>
 
 #include "bruit/sandbox/linux/platform.h"
 
@@ -22,6 +23,26 @@ namespace {
 
 iovec remote_range(Word address, std::size_t size) {
   return {reinterpret_cast<void*>(address), size};  // NOLINT(performance-no-int-to-ptr)
+}
+
+struct StagedCall {
+  Registers registers{};
+  Word blocked = 0;  // The kernel has this too.
+  Tracee::StagedBuffers buffers;
+};
+thread_local std::unordered_map<pid_t, StagedCall> staged_calls;
+
+StagedCall* staged_call_of(pid_t tid) {
+  const auto found = staged_calls.find(tid);
+  return found == staged_calls.end() ? nullptr : &found->second;
+}
+
+void write_staged_buffers(const Tracee& tracee) {
+  StagedCall* const staged = staged_call_of(tracee.tid());
+  if (staged == nullptr) return;
+  for (const auto& [address, bytes] : std::exchange(staged->buffers, {})) {
+    tracee.write(address, bytes.data(), bytes.size());
+  }
 }
 
 }  // namespace
@@ -74,12 +95,21 @@ Word Tracee::proc_number(const std::string& name, const char* label, int base) c
 }
 
 bool Tracee::read(Word address, void* data, std::size_t size) const {
+  if (const StagedCall* const staged = staged_call_of(tid_)) {
+    for (const auto& [begin, bytes] : staged->buffers) {
+      if (size > bytes.size() || address - begin > bytes.size() - size) continue;
+      bytes.copy(static_cast<char*>(data), size, address - begin);
+      return true;
+    }
+    write_staged_buffers(*this);
+  }
   const iovec here{data, size};
   const iovec there = remote_range(address, size);
   return ::process_vm_readv(tid_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
 }
 
 bool Tracee::write(Word address, const void* data, std::size_t size) const {
+  write_staged_buffers(*this);
   const iovec here{const_cast<void*>(data), size};
   const iovec there = remote_range(address, size);
   return ::process_vm_writev(tid_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
@@ -117,9 +147,28 @@ Word Tracee::patch(Word address, Word value) const {
   return previous;
 }
 
-Registers Tracee::registers() const { return read_registers(tid_); }
+Registers Tracee::registers() const {
+  const StagedCall* const staged = staged_call_of(tid_);
+  return staged != nullptr ? staged->registers : read_registers(tid_);
+}
 
-void Tracee::set_registers(const Registers& registers) const { write_registers(tid_, registers); }
+void Tracee::set_registers(const Registers& registers) const {
+  StagedCall* const staged = staged_call_of(tid_);
+  if (staged == nullptr) return write_registers(tid_, registers);
+  staged->registers = registers;
+}
+
+void Tracee::stage(const Registers& call, Word blocked, StagedBuffers buffers) const {
+  block_signals(blocked);
+  staged_calls[tid_] = {call, blocked, std::move(buffers)};
+}
+
+bool Tracee::is_staged() const { return staged_calls.contains(tid_); }
+
+void Tracee::settle() const {
+  write_staged_buffers(*this);
+  if (const auto staged = staged_calls.extract(tid_)) set_registers(staged.mapped().registers);
+}
 
 Word Tracee::event_message() const {
   Word message = 0;
@@ -134,16 +183,20 @@ Word Tracee::blocked_signals() const {
 }
 
 void Tracee::block_signals(Word mask) const {
+  StagedCall* const staged = staged_call_of(tid_);
+  if (staged != nullptr && std::exchange(staged->blocked, mask) == mask) return;
   ::ptrace(PTRACE_SETSIGMASK, tid_, sizeof mask, &mask);
 }
 
 void Tracee::resume(int signal) const {
   forget_paths();
+  settle();
   ::ptrace(PTRACE_CONT, tid_, nullptr, long{signal});
 }
 
 void Tracee::resume_until_return() const {
   forget_paths();
+  settle();
   ::ptrace(PTRACE_SYSCALL, tid_, nullptr, nullptr);
 }
 

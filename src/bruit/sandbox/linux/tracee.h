@@ -11,7 +11,9 @@
 #include <initializer_list>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "bruit/sandbox/linux/processor/abi.h"
 
@@ -85,6 +87,14 @@ class Tracee {
   void resume(int signal = 0) const;
   // The same, but it also stops when its current call returns.
   void resume_until_return() const;
+
+  // Sets a thread that stands before one call to another. The kernel learns of that only when it
+  // must, because the tracer emulates most calls. Until then, all objects for the thread answer
+  // from this copy. The bytes of the buffers must outlive settle() or the next stage().
+  using StagedBuffers = std::vector<std::pair<Word, std::string_view>>;
+  void stage(const Registers& call, Word blocked, StagedBuffers buffers) const;
+  bool is_staged() const;
+  void settle() const;
 
   // Reads the call at which the filter has stopped the thread. The rest applies to that call.
   void enter_call();

@@ -100,17 +100,20 @@ std::string describe_next_request(std::span<const PacketRecord> later, Duration 
                      next->sent < time ? "was in flight" : "came next");
 }
 
+std::string name_request_of(const PacketRecord& reply, const Observations& seen) {
+  const auto request = std::ranges::find_last_if(seen.packets, [&](const PacketRecord& each) {
+    return each.connection == reply.connection && each.has_data() && !each.is_reply &&
+           each.at <= reply.sent;
+  });
+  return request.empty() ? "" : name_after_request(request.front(), seen.packets);
+}
+
 std::string describe_words_of(const PacketRecord& packet, const Observations& seen) {
   if (const PacketRecord& head = head_of_message(packet, seen.packets); &head != &packet) {
     return fmt::format(" The packet at that moment was a part of {}.", head.quoted_name());
   }
   if (packet.name().empty()) return {};
-  const auto request = std::ranges::find_last_if(seen.packets, [&](const PacketRecord& each) {
-    return each.connection == packet.connection && each.has_data() && !each.is_reply &&
-           each.at <= packet.sent;
-  });
-  const std::string asked =
-      packet.is_reply && !request.empty() ? name_after_request(request.front(), seen.packets) : "";
+  const std::string asked = packet.is_reply ? name_request_of(packet, seen) : "";
   return fmt::format(" The packet at that moment {} {}{}{}.",
                      packet.label.empty() ? "began with" : "was", packet.quoted_name(),
                      asked.empty() ? "" : ", in reply to", asked);

@@ -1,5 +1,5 @@
 // SpareFiles: the directory that an earlier test has unpacked from the same archive. Moving one of
-// its files costs a fifth of writing that file and deleting the old one.
+// its files is cheaper than writing that file and deleting the old one.
 #pragma once
 
 #include <sys/stat.h>

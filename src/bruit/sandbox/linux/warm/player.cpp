@@ -6,6 +6,7 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <set>
 
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/handlers/outlook.h"
@@ -74,6 +75,9 @@ class Player final : public Tape {
  public:
   Player(HostStart start, RecordReader segments, std::uint32_t segments_max)
       : host_(std::move(start)), segments_(std::move(segments)), segments_max_(segments_max) {}
+  Player(const Player&) = delete;
+  Player& operator=(const Player&) = delete;
+  ~Player() override { settle_threads(); }
 
   TapeMode mode() const override { return TapeMode::playing; }
   bool is_over() const override { return is_over_; }
@@ -173,6 +177,7 @@ class Player final : public Tape {
 
   void pass_image(const std::optional<RunStart>& start) {
     const std::string_view image = events_.take_text();
+    settle_threads();
     if (begin_segment(start)) return;
     restore_image(*machine_, shared_memory_, image);
     is_over_ = true;
@@ -183,8 +188,9 @@ class Player final : public Tape {
     const auto wanted = events_.take<Resumption>();
     fix_address_of_mapping(thread, wanted.result);
     transfer_in_tracer(*machine_, thread, wanted.result);
-    std::optional<Stop> event = complete_call(*machine_, watchdog, thread);
     const long number = thread.taped_call ? static_cast<long>(call_number(*thread.taped_call)) : -1;
+    if (number == SYS_execve) settle_threads();  // The caller may take the id of another thread.
+    std::optional<Stop> event = complete_call(*machine_, watchdog, thread);
     if (resumption_of(*machine_, thread) != wanted) {
       throw TapeMismatch("the result of " + name_of_call(number));
     }
@@ -218,7 +224,7 @@ class Player final : public Tape {
 
   // A thread that stands before one call can be set to any other, without running. The handler of a
   // fault needs only the registers. A signal that is blocked when its thread resumes is not taken.
-  static void set_up(Thread& thread, const TapedStop& stop, std::string_view memory) {
+  void set_up(Thread& thread, const TapedStop& stop, std::string_view memory) {
     const Tracee& tracee = thread.tracee;
     const bool takes_signal = stop.signal() != 0 && !is_fault_signal(stop.signal());
     if (takes_signal) {
@@ -226,14 +232,26 @@ class Player final : public Tape {
     } else if (!pending_call_of(tracee)) {
       stop_before_call(thread);
     }
+    // The tape has each instruction only once, so the puppet must keep it.
+    const Word instruction = program_counter(stop.registers) - syscall_instruction_size;
+    Tracee::StagedBuffers staged;
     for (RecordReader buffers(memory); !buffers.rest().empty();) {
       const auto address = buffers.take<Word>();
       const std::string_view bytes = buffers.take_text();
-      if (!tracee.write(address, bytes.data(), bytes.size())) throw TapeMismatch("a buffer");
+      if (!takes_signal && address != instruction) {
+        staged.emplace_back(address, bytes);
+      } else if (!tracee.write(address, bytes.data(), bytes.size())) {
+        throw TapeMismatch("a buffer");
+      }
     }
-    tracee.set_registers(stop.registers);
-    if (!takes_signal) tracee.block_signals(stop.blocked_signals);
+    if (takes_signal) return tracee.set_registers(stop.registers);
+    tracee.stage(stop.registers, stop.blocked_signals, std::move(staged));
+    staged_.insert(tracee.tid());
     if (stop.is_call()) thread.taped_call = stop.registers;
+  }
+
+  void settle_threads() {
+    for (const pid_t tid : std::exchange(staged_, {})) Tracee(tid).settle();
   }
 
   HostStart host_;
@@ -244,6 +262,7 @@ class Player final : public Tape {
   Machine* machine_ = nullptr;  // from the first run on, like the next one
   std::optional<TapeInputs> inputs_;
   SharedMemory shared_memory_;
+  std::set<pid_t> staged_;  // It has all threads that are staged now.
   bool is_over_ = false;
 };
 

@@ -130,6 +130,8 @@ std::vector<AddressRange> gaps_between(std::vector<AddressRange> kept) {
 }
 
 std::optional<long> pending_call_of(const Tracee& tracee) {
+  if (tracee.is_staged())
+    return static_cast<int>(Tracee(tracee.tid(), tracee.registers()).number());
   __ptrace_syscall_info info{};
   ::ptrace(PTRACE_GET_SYSCALL_INFO, tracee.tid(), sizeof info, &info);
   if (info.op != PTRACE_SYSCALL_INFO_SECCOMP) return std::nullopt;
