@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# macos.sh SOURCE WORK LIBRARIES: cross-compiles and links the programs for arm64 macOS with zig, without optimisation.
+# macos.sh SOURCE WORK LIBRARIES BOOST: cross-compiles and links the programs for arm64 macOS with zig, unoptimised.
 # LIBRARIES is a Linux conda environment. Its headers are portable, and its shared libraries supply symbol names.
+# BOOST is the directory of Boost's headers.
 set -euo pipefail
 
-readonly source=$1 work=$2 libraries=$3 prefix=$2/prefix
+readonly source=$1 work=$2 libraries=$3 boost=$4 prefix=$2/prefix
 here=$(cd "$(dirname "$0")" && pwd)
 export ZIG_GLOBAL_CACHE_DIR=$work/zig-cache ZIG_LOCAL_CACHE_DIR=$work/zig-cache
 
@@ -25,14 +26,15 @@ END
 }
 
 mkdir -p "$prefix"/{bin,include,lib}
-ln -sf "$libraries"/include/{boost,fmt,CLI,openssl,toml++,yaml-cpp,sqlite3.h,xxhash.h,zlib.h,zconf.h} "$prefix/include"
+ln -sf "$boost" "$libraries"/include/{fmt,CLI,openssl,toml++,yaml-cpp,sqlite3.h,xxhash.h,zlib.h,zconf.h} "$prefix/include"
 write_stub z /usr/lib/libz.1.dylib
 write_stub sqlite3 /usr/lib/libsqlite3.dylib
 write_stub ssl @rpath/libssl.3.dylib
 write_stub crypto @rpath/libcrypto.3.dylib
 
 if [[ ! -e $prefix/lib/libboost_url.a ]]; then
-  for tool in 'c++ -target aarch64-macos' ar ranlib; do
+  # Boost 1.81 uses types that C++23 deprecates.
+  for tool in 'c++ -target aarch64-macos -D_LIBCPP_DISABLE_DEPRECATION_WARNINGS' ar ranlib; do
     printf '#!/bin/sh\nexec "%s" %s "$@"\n' "$(command -v zig)" "$tool" > "$prefix/bin/${tool%% *}"
   done
   chmod +x "$prefix"/bin/*
@@ -63,9 +65,10 @@ END
   "$prefix/bin/ar" rcs "$prefix/lib/libyaml-cpp.a" "$work/yaml.o"
 fi
 
+# zig has clang 20. Apple's clang lags behind as well.
 cmake -S "$source" -B "$work/build" -G Ninja --toolchain "$here/macos.cmake" \
   -DCMAKE_BUILD_TYPE=Debug '-DCMAKE_CXX_FLAGS_DEBUG=-O0 -g0 -fno-sanitize=undefined' -DBRUIT_WERROR=ON \
-  -DBUILD_TESTING=OFF "-DMACOS_PREFIX=$prefix"
+  -DBUILD_TESTING=OFF '-DBRUIT_OLDEST_COMPILERS=Clang 20' "-DMACOS_PREFIX=$prefix"
 cmake --build "$work/build" --target bruit bruit-agent -- -k 0
 
 # A 64-bit Mach-O file for arm64 starts with these bytes.
