@@ -69,7 +69,7 @@ class Copies(WarmCase):
         for case, said in (("discarded_memory", "[120, 0, 120, 0]"), ("memory_of_a_child", "b'child!'"),
                            ("unmapped_file", "b'kept'"), ("database", "[(7,)]"),
                            ("threads_and_signals", "[b'child\\n', 'alarm']"), ("open_input", "(4, b'_state')"),
-                           ("unknown_call", "0")):
+                           ("remapped_file", "b'keptanew'"), ("unknown_call", "0")):
             with self.subTest(case):
                 # The fault comes before the rest, so the first image is the last that serves.
                 self.write({"s": f"{self.node('taped_state.py')} {case}", "idle": "sleep 1d"})

@@ -50,6 +50,19 @@ def unmapped_file():
     yield os.pread(file, 4, 0)
 
 
+def remapped_file():
+    """SQLite grows its mapping in this way. The first resize() cannot stay in place, and the last one can."""
+    file = os.memfd_create("remapped")
+    os.ftruncate(file, PAGE)
+    memory = mmap.mmap(file, PAGE)
+    for pages in (600, 2, 3):
+        memory.resize(pages * PAGE)
+    memory[-4:] = b"kept"
+    yield
+    memory[:4] = b"anew"
+    yield memory[-4:] + os.pread(file, 4, 0)
+
+
 def database():
     """SQLite refuses to write if the inode of its file has changed."""
     connection = sqlite3.connect(os.environ["BRUIT_DIR"] + "/db", isolation_level=None)

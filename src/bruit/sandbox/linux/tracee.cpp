@@ -37,6 +37,7 @@ StagedCall* staged_call_of(pid_t tid) {
   return found == staged_calls.end() ? nullptr : &found->second;
 }
 
+// A read-only buffer has its bytes already, and an unmapped one changes the result of its call.
 void write_staged_buffers(const Tracee& tracee) {
   StagedCall* const staged = staged_call_of(tracee.tid());
   if (staged == nullptr) return;
@@ -168,6 +169,10 @@ bool Tracee::is_staged() const { return staged_calls.contains(tid_); }
 void Tracee::settle() const {
   write_staged_buffers(*this);
   if (const auto staged = staged_calls.extract(tid_)) set_registers(staged.mapped().registers);
+}
+
+void Tracee::settle_all() {
+  while (!staged_calls.empty()) Tracee(staged_calls.begin()->first).settle();
 }
 
 Word Tracee::event_message() const {

@@ -90,11 +90,11 @@ class Tracee {
 
   // Sets a thread that stands before one call to another. The kernel learns of that only when it
   // must, because the tracer emulates most calls. Until then, all objects for the thread answer
-  // from this copy. The bytes of the buffers must outlive settle() or the next stage().
+  // from this copy. The bytes of the buffers must outlive settle_all() or the next stage().
   using StagedBuffers = std::vector<std::pair<Word, std::string_view>>;
   void stage(const Registers& call, Word blocked, StagedBuffers buffers) const;
   bool is_staged() const;
-  void settle() const;
+  static void settle_all();
 
   // Reads the call at which the filter has stopped the thread. The rest applies to that call.
   void enter_call();
@@ -127,6 +127,7 @@ class Tracee {
 
  private:
   void forget_paths() const;
+  void settle() const;
 
   pid_t tid_;
   Registers call_{};

@@ -39,7 +39,7 @@ bool is_query(const Tracee& call) {
       "getpid gettid getppid getpgrp getpgid getsid getuid geteuid getresuid getgid getegid "
       "getresgid getgroups capget getpriority ioprio_get uname sysinfo getrusage times time "
       "gettimeofday clock_gettime clock_getres getrandom getcpu sched_getaffinity sched_getparam "
-      "sched_getscheduler sched_getattr getitimer timer_gettime timerfd_gettime munmap");
+      "sched_getscheduler sched_getattr getitimer timer_gettime timerfd_gettime munmap mremap");
   static const CallSet processor_setting("arch_prctl");
   const int second = call.int_arg(1);
   switch (call.number()) {
@@ -112,7 +112,7 @@ bool has_name_of_system_file(std::string_view path) {
 
 std::vector<long> calls_unseen_by_tapes() {
   return numbers_of_calls(
-      "mmap mprotect brk mremap mincore madvise mlock mlock2 munlock mbind get_mempolicy "
+      "mmap mprotect brk mincore madvise mlock mlock2 munlock mbind get_mempolicy "
       "set_mempolicy pkey_mprotect futex fadvise64 readahead getcwd rt_sigprocmask rt_sigreturn "
       "rt_sigpending restart_syscall getrlimit getuid geteuid getresuid getgid getegid getresgid "
       "getgroups sched_get_priority_max sched_get_priority_min");

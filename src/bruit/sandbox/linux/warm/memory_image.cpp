@@ -19,6 +19,9 @@
 namespace bruit::sandbox {
 namespace {
 
+// A browser maps hundreds of files. They get the upper half of the usual limit of descriptors.
+constexpr int mapped_files_max = FD_SETSIZE / 2;
+
 struct ThreadImage {
   pid_t id = 0;  // the virtual one
   Registers registers{};
@@ -221,7 +224,6 @@ void restore_thread(const Machine& machine, const Tracee& tracee, RecordReader& 
   tracee.block_signals(thread.blocked_signals);
 }
 
-// A puppet does not follow mremap().
 void expect_shared_mappings(const Tracee& tracee, const std::vector<std::array<Word, 3>>& wanted) {
   if (wanted.empty()) return;
   const std::vector<ProcessMapping> mappings = mappings_of(tracee, MappingDetails::omitted);
@@ -286,9 +288,12 @@ void SharedMemory::note(const Tracee& call) {
   const bool changes_file = is_shared_mmap(call.call()) && (call.arg(3) & MAP_ANONYMOUS) == 0 &&
                             (call.arg(2) & PROT_WRITE) != 0;
   if (!changes_file) return;
-  Descriptor file(::open(call.link_of(call.int_arg(4)).c_str(), O_RDWR | O_CLOEXEC));
-  if (!std::ranges::contains(files, id_behind(file), id_behind)) files.push_back(std::move(file));
+  const Descriptor file(::open(call.link_of(call.int_arg(4)).c_str(), O_RDWR | O_CLOEXEC));
+  if (std::ranges::contains(files, id_behind(file), id_behind)) return;
+  files.emplace_back(::fcntl(file.get(), F_DUPFD_CLOEXEC, mapped_files_max));
 }
+
+bool SharedMemory::is_full() const { return files.size() == mapped_files_max; }
 
 std::optional<CallList> calls_that_empty(const Thread& thread) {
   std::vector<AddressRange> kept;
@@ -298,6 +303,23 @@ std::optional<CallList> calls_that_empty(const Thread& thread) {
   }
   CallList list;
   for (const AddressRange& gap : gaps_between(kept)) list.cover(gap);
+  return list;
+}
+
+CallList calls_that_remap(const Tracee& call, Word address) {
+  const auto is_result = [&](const ProcessMapping& each) {
+    return is_shared(each) && each.begin <= address && address < each.end;
+  };
+  CallList list;
+  if (std::ranges::none_of(mappings_of(call, MappingDetails::omitted), is_result)) return list;
+  const auto pages = [](Word size) { return (size + page_size_max - 1) & -page_size_max; };
+  const AddressRange before{call.arg(0), call.arg(0) + pages(call.arg(1))};
+  const Word end = address + pages(call.arg(2));
+  const bool moves = address != before.begin;
+  if (!moves && end > before.end) list.add(SYS_munmap, {before.end, end - before.end});
+  list.add(SYS_mremap, {before.begin, before.size(), end - address,
+                        moves ? Word{MREMAP_MAYMOVE | MREMAP_FIXED} : 0, address});
+  if (moves || end < before.end) list.cover({moves ? before.begin : end, before.end});
   return list;
 }
 

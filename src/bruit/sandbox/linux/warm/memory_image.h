@@ -20,6 +20,7 @@ namespace bruit::sandbox {
 struct SharedMemory {
   // Call this before each call on the tape, so that the recorder and the player have the same.
   void note(const Tracee& call);
+  bool is_full() const;
 
   std::vector<Descriptor> files;  // They are in memory, and no disk covers them.
   std::set<int> segments;         // of System V
@@ -29,6 +30,8 @@ bool is_shared_mmap(const Registers& call);
 
 // What empties a program that exec has just loaded, or nothing if it cannot become a puppet.
 std::optional<CallList> calls_that_empty(const Thread& thread);
+// What a puppet does for a call of mremap() that has just returned this address.
+CallList calls_that_remap(const Tracee& call, Word address);
 
 // Adds the pages to the file of the tapes, and returns the rest of the image. Returns nothing if
 // that file is full, or if a puppet could not get the same state now.

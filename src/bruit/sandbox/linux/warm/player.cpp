@@ -6,7 +6,6 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
-#include <set>
 
 #include "bruit/sandbox/linux/filter/call_names.h"
 #include "bruit/sandbox/linux/handlers/outlook.h"
@@ -77,7 +76,7 @@ class Player final : public Tape {
       : host_(std::move(start)), segments_(std::move(segments)), segments_max_(segments_max) {}
   Player(const Player&) = delete;
   Player& operator=(const Player&) = delete;
-  ~Player() override { settle_threads(); }
+  ~Player() override { Tracee::settle_all(); }
 
   TapeMode mode() const override { return TapeMode::playing; }
   bool is_over() const override { return is_over_; }
@@ -177,8 +176,8 @@ class Player final : public Tape {
 
   void pass_image(const std::optional<RunStart>& start) {
     const std::string_view image = events_.take_text();
-    settle_threads();
     if (begin_segment(start)) return;
+    Tracee::settle_all();
     restore_image(*machine_, shared_memory_, image);
     is_over_ = true;
   }
@@ -189,7 +188,7 @@ class Player final : public Tape {
     fix_address_of_mapping(thread, wanted.result);
     transfer_in_tracer(*machine_, thread, wanted.result);
     const long number = thread.taped_call ? static_cast<long>(call_number(*thread.taped_call)) : -1;
-    if (number == SYS_execve) settle_threads();  // The caller may take the id of another thread.
+    if (number == SYS_execve) Tracee::settle_all();  // The caller may take the id of another thread.
     std::optional<Stop> event = complete_call(*machine_, watchdog, thread);
     if (resumption_of(*machine_, thread) != wanted) {
       throw TapeMismatch("the result of " + name_of_call(number));
@@ -246,12 +245,7 @@ class Player final : public Tape {
     }
     if (takes_signal) return tracee.set_registers(stop.registers);
     tracee.stage(stop.registers, stop.blocked_signals, std::move(staged));
-    staged_.insert(tracee.tid());
     if (stop.is_call()) thread.taped_call = stop.registers;
-  }
-
-  void settle_threads() {
-    for (const pid_t tid : std::exchange(staged_, {})) Tracee(tid).settle();
   }
 
   HostStart host_;
@@ -262,7 +256,6 @@ class Player final : public Tape {
   Machine* machine_ = nullptr;  // from the first run on, like the next one
   std::optional<TapeInputs> inputs_;
   SharedMemory shared_memory_;
-  std::set<pid_t> staged_;  // It has all threads that are staged now.
   bool is_over_ = false;
 };
 

@@ -101,11 +101,12 @@ Word CallList::add_text(const std::string& text) {
 }
 
 // Each buffer would otherwise make the kernel clear a huge page.
-void CallList::cover(AddressRange range) {
+CallList& CallList::cover(AddressRange range) {
   static const bool has_huge_pages = ::access("/sys/kernel/mm/transparent_hugepage", F_OK) == 0;
   add(SYS_mmap, {range.begin, range.size(), PROT_READ | PROT_WRITE | PROT_EXEC,
                  MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, Word(-1)});
   if (has_huge_pages) add(SYS_madvise, {range.begin, range.size(), MADV_NOHUGEPAGE});
+  return *this;
 }
 
 std::string CallList::bytes() const {

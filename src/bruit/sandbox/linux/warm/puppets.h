@@ -36,7 +36,7 @@ class CallList {
   // Returns the address at which the calls find this text.
   Word add_text(const std::string& text);
   // Gives the range empty memory, in which the puppet's calls can have their recorded buffers.
-  void cover(AddressRange range);
+  CallList& cover(AddressRange range);
 
   bool is_empty() const { return calls_.empty(); }
   std::string bytes() const;

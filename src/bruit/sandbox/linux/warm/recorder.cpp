@@ -28,7 +28,6 @@ constexpr int work_per_time_of_image = 4;
 // A longer first segment would often meet a fault.
 constexpr Nanos first_segment_max = std::chrono::seconds(1);
 constexpr std::size_t bytes_of_events_max = std::size_t{1} << 28U;
-constexpr std::size_t mapped_files_max = 128;
 
 // Linux would try to dump all the addresses of a puppet.
 bool dumps_core(int signal) {
@@ -225,14 +224,20 @@ class Recorder final : public Tape {
         .is_repeating = thread.is_repeating};
     random_after_skips_ = machine_->random;
     if (held.role == CallRole::input_use) note_skipped_use(*thread.process, call);
-    if (held.role != CallRole::input_open) return std::nullopt;
+    const bool is_remapping = call.number() == SYS_mremap && may_be_shared(call);
+    if (held.role != CallRole::input_open && !is_remapping) return std::nullopt;
     thread.taped_call = held.stop.registers;
     std::optional<Stop> event = complete_call(*machine_, watchdog, thread);
     thread.taped_call.reset();
-    const long descriptor = read_result(thread.tracee.tid());
-    if (!event && descriptor >= 0)
-      thread.process->input_descriptors[static_cast<int>(descriptor)] = {};
-    return event;
+    const long result = read_result(thread.tracee.tid());
+    if (event || result < 0) return event;
+    if (is_remapping) {
+      shared_ranges_.push_back({Word(result), result + call.arg(2)});
+      put_change_of_mapping(thread, calls_that_remap(call, result));
+    } else {
+      thread.process->input_descriptors[static_cast<int>(result)] = {};
+    }
+    return std::nullopt;
   }
 
   TapedStop describe(const Thread& thread, const Stop& stop) const {
@@ -280,11 +285,13 @@ class Recorder final : public Tape {
   void on_call(Thread& thread, const TapedStop& stop) {
     const Tracee call(thread.tracee.tid(), stop.registers);
     const CallRole role = roles_.value().role_of(thread, call);
-    if (call.number() == SYS_munmap) note_unmapping(thread, call);
+    if (call.number() == SYS_munmap && may_be_shared(call)) {
+      put_change_of_mapping(thread, CallList().cover({call.arg(0), call.arg(0) + call.arg(1)}));
+    }
     if (role < CallRole::made) return hold(stop, role);
     put_stop(thread, stop);
     opens_kernel_file_ = role == CallRole::made_on_kernel_file;
-    if (role == CallRole::unsupported || shared_memory_.files.size() == mapped_files_max) {
+    if (role == CallRole::unsupported || shared_memory_.is_full()) {
       take_image(TapeEvent::image_at_stop);
       return end_tape();
     }
@@ -304,15 +311,15 @@ class Recorder final : public Tape {
     if (!may_go_on()) end_tape();
   }
 
+  // Of the memory that its first two arguments name.
+  bool may_be_shared(const Tracee& call) const {
+    return std::ranges::any_of(shared_ranges_, [&](AddressRange each) {
+      return each.begin < call.arg(0) + call.arg(1) && call.arg(0) < each.end;
+    });
+  }
+
   // A puppet must lose a shared mapping too, because its address may get a buffer next.
-  void note_unmapping(const Thread& thread, const Tracee& call) {
-    const AddressRange range{call.arg(0), call.arg(0) + call.arg(1)};
-    const auto overlaps = [&](AddressRange each) {
-      return each.begin < range.end && range.begin < each.end;
-    };
-    if (std::ranges::none_of(shared_ranges_, overlaps)) return;
-    CallList list;
-    list.cover(range);
+  void put_change_of_mapping(const Thread& thread, const CallList& list) {
     put_calls(list);
     thread.process->taped_instructions.clear();
   }
