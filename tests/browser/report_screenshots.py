@@ -31,10 +31,7 @@ with tempfile.TemporaryDirectory() as store:
         open_report(driver, page_of(store, *large, "--store", store, "--", "--strategy", "tree"))
         frame(driver)
         driver.save_screenshot(os.path.join(folder, "report-light.png"))
-        driver.execute_script("bruit.view.show(5.1e6, 5.7e6)")
         set_viewport(driver, 1280, 760)
-        scroll_to(driver, "spacetime-section")
-        driver.save_screenshot(os.path.join(folder, "report-messages.png"))
 
         history = write_history(os.path.join(store, "history.edn"), stale_read_among_crashes())
         subprocess.run([bruit, "report", history], check=True, capture_output=True)
@@ -69,7 +66,6 @@ with tempfile.TemporaryDirectory() as store:
 
 # Where pngquant is installed, a third of the size.
 if shutil.which("pngquant"):
-    for name in ("report-light", "report-messages", "report-journey", "report-violation", "report-failure",
-                 "report-application"):
+    for name in ("report-light", "report-journey", "report-violation", "report-failure", "report-application"):
         path = os.path.join(folder, name + ".png")
         subprocess.run(["pngquant", "--force", "--speed", "1", "--output", path, "128", path], check=True)
