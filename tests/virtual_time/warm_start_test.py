@@ -100,8 +100,9 @@ print(found, later.getsockname(), os.readlink(f"/proc/self/fd/{later.fileno()}")
 
     def test_a_test_begins_again_if_a_host_departs_from_its_tape(self):
         word = self.put("out/word", "one")
-        self.write({"s": self.script("import asyncio\nprint(open('out/word').read())\nimport unittest") + STAY},
-                   shared=["out"])
+        # The calls after the read are enough for a further segment, however fast the machine is.
+        program = "import asyncio, os\nprint(open('out/word').read())\nfor _ in range(400): os.stat('/')"
+        self.write({"s": self.script(program) + STAY}, shared=["out"])
         self.run_warm()
         word.write_text("two")
         counts = []
