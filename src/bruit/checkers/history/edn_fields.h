@@ -18,11 +18,6 @@ inline std::int64_t edn_integer(const Edn* field) {
   return number == nullptr ? 0 : *number;
 }
 
-inline double edn_real(const Edn* field) {
-  const auto* const number = field == nullptr ? nullptr : field->get_if<double>();
-  return number == nullptr ? 0 : *number;
-}
-
 // A string, or the name of a keyword.
 inline std::string edn_text(const Edn* field) {
   if (field == nullptr) return {};

@@ -13,10 +13,8 @@ namespace {
 
 platform::Descriptor create_file_in(const std::filesystem::path& folder) {
   std::string name = folder / "warm-starts-XXXXXX";
-  platform::Descriptor file(::mkstemp(name.data()));
-  if (!file.is_open()) return file;
-  ::unlink(name.c_str());
-  ::fcntl(file.get(), F_SETFD, FD_CLOEXEC);
+  platform::Descriptor file(::mkostemp(name.data(), O_CLOEXEC));
+  if (file.is_open()) ::unlink(name.c_str());
   return file;
 }
 

@@ -226,8 +226,11 @@ void add_buffers(const Tracee& call, const BufferUse& use, std::vector<Buffer>& 
 }
 
 // An argument that is a number or null points to nothing.
-void keep_addresses(std::vector<Buffer>& buffers) {
+std::vector<Buffer> buffers_for(const Tracee& call, std::span<const BufferUse> uses) {
+  std::vector<Buffer> buffers;
+  for (const BufferUse& use : uses) add_buffers(call, use, buffers);
   std::erase_if(buffers, [](Buffer each) { return each.address < puppet_area.end; });
+  return buffers;
 }
 
 // The kernel numbers pipes, sockets and the files of /proc differently in each run, and allocates
@@ -262,10 +265,7 @@ std::string outputs_of(const Tracee& call, const BufferUse& use, Word result) {
     bytes = gather(call, buffers_of(call, transfer_of(call)), size).value_or("");
   }
   if (std::ranges::contains(std::array{changed, sized, descriptor_set, filled_message}, use.kind)) {
-    std::vector<Buffer> buffers;
-    add_buffers(call, use, buffers);
-    keep_addresses(buffers);
-    for (const Buffer& each : buffers) bytes += readable_bytes_of(call, each);
+    for (const Buffer& each : buffers_for(call, {&use, 1})) bytes += readable_bytes_of(call, each);
   }
   // A puppet has zeros where its program has no memory.
   bytes.erase(bytes.find_last_not_of('\0') + 1);
@@ -277,10 +277,7 @@ std::string outputs_of(const Tracee& call, const BufferUse& use, Word result) {
 bool has_known_buffers(const Tracee& call) { return buffer_uses_of(call) != nullptr; }
 
 std::vector<Buffer> input_buffers_of(const Tracee& call) {
-  std::vector<Buffer> buffers;
-  for (const BufferUse& use : known_uses_of(call)) add_buffers(call, use, buffers);
-  keep_addresses(buffers);
-  return buffers;
+  return buffers_for(call, known_uses_of(call));
 }
 
 std::vector<GuestPath> paths_named_by(const Tracee& call) {

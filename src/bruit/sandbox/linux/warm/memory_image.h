@@ -20,8 +20,9 @@ namespace bruit::sandbox {
 struct SharedMemory {
   // Call this before each call on the tape, so that the recorder and the player have the same.
   void note(const Tracee& call);
-  bool is_full() const;
 
+  // A browser maps hundreds. They get the upper half of the usual limit of descriptors.
+  static constexpr int files_max = 512;
   std::vector<Descriptor> files;  // They are in memory, and no disk covers them.
   std::set<int> segments;         // of System V
 };

@@ -1,5 +1,6 @@
 // Player: moves the puppets of a sandbox along a tape (tape.h).
 #include <fcntl.h>
+#include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/ptrace.h>
 #include <sys/shm.h>
@@ -21,24 +22,23 @@ namespace {
 constexpr std::uint32_t mismatches_per_cut = 2;
 
 // A puppet has no free address, so it maps shared memory where its program has got it.
-void fix_address_of_mapping(const Thread& thread, long address) {
-  if (!thread.taped_call || address <= 0) return;
-  Registers call = *thread.taped_call;
-  if (!is_shared_mmap(call) && call_number(call) != SYS_shmat) return;
-  if (pending_call_of(thread.tracee).value_or(-1) < 0) return;
+void fix_address_of_mapping(const Tracee& tracee, Registers call, Word address) {
   if (call_number(call) == SYS_shmat) {
-    argument(call, 1) = static_cast<Word>(address);
+    argument(call, 1) = address;
     argument(call, 2) |= SHM_REMAP;
   } else {
-    argument(call, 0) = static_cast<Word>(address);
+    argument(call, 0) = address;
     argument(call, 3) = (argument(call, 3) & ~Word{MAP_FIXED_NOREPLACE}) | MAP_FIXED;
   }
-  thread.tracee.set_registers(call);
+  tracee.set_registers(call);
 }
+
+bool is_epoll_wait(long number) { return number == SYS_epoll_wait || number == SYS_epoll_pwait; }
 
 // Such a call cannot block, and has the same effect in any process.
 bool is_plain_transfer(const Machine& machine, Thread& thread, const Tracee& call) {
   const long number = call.number();
+  if (is_epoll_wait(number)) return !machine.has_signals_in_epoll;
   const bool reads = number == SYS_read || number == SYS_pread64;
   if (!reads && number != SYS_write && number != SYS_pwrite64 && number != SYS_lseek) return false;
   const OpenFile file = open_file_of(machine, thread, call.int_arg(0));
@@ -47,35 +47,48 @@ bool is_plain_transfer(const Machine& machine, Thread& thread, const Tracee& cal
   return is_stream && !(reads ? file.blocks_reads : file.blocks_writes);
 }
 
-// Most calls of a busy runtime only wake its other threads. The tracer makes these itself, which
-// saves four switches between processes. An error may raise a signal, so that is left to the
-// puppet.
-void transfer_in_tracer(const Machine& machine, Thread& thread, long wanted_result) {
-  if (!thread.taped_call || (wanted_result < 0 && wanted_result != -EAGAIN)) return;
-  const Tracee call(thread.tracee.tid(), *thread.taped_call);
-  if (!is_plain_transfer(machine, thread, call) || pending_call_of(call) != call.number()) return;
+// Most calls of a busy runtime only wake its other threads, or poll. The tracer makes these itself,
+// without a switch between processes. An error may raise a signal, so that is left to the puppet.
+bool transfer_in_tracer(const Machine& machine, Thread& thread, const Tracee& call, long wanted) {
+  if ((wanted < 0 && wanted != -EAGAIN) || !is_plain_transfer(machine, thread, call)) return false;
   const Descriptor copy = copy_descriptor(*thread.process, call.int_arg(0));
-  if (!copy.is_open()) return;
   const bool seeks = call.number() == SYS_lseek;
+  const bool polls = is_epoll_wait(call.number());
   const bool writes = call.number() == SYS_write || call.number() == SYS_pwrite64;
-  std::string bytes(seeks ? 0 : std::min(call.arg(2), Word(std::max(wanted_result, 8L)) + 1), '\0');
-  if (writes &&
-      (bytes.size() != call.arg(2) || !call.read(call.arg(1), bytes.data(), bytes.size())))
-    return;
-  const long result =
-      seeks ? ::syscall(SYS_lseek, copy.get(), call.arg(1), call.arg(2))
-            : ::syscall(call.number(), copy.get(), bytes.data(), bytes.size(), call.arg(3));
-  const int error = errno;
-  if (!seeks && !writes && result > 0) call.write(call.arg(1), bytes.data(), result);
-  call.finish(result < 0 ? -error : result);
+  const Word count = seeks ? 0 : std::min(call.arg(2), Word(std::max(wanted, 8L)) + 1);
+  const Word unit = polls ? sizeof(epoll_event) : 1;
+  std::string bytes(count * unit, '\0');
+  if (!copy.is_open()) return false;
+  if (writes && (count != call.arg(2) || !call.read(call.arg(1), bytes.data(), count)))
+    return false;
+  const long result = seeks ? ::syscall(SYS_lseek, copy.get(), call.arg(1), call.arg(2))
+                            : ::syscall(call.number(), copy.get(), bytes.data(), count,
+                                        polls ? 0 : call.arg(3), nullptr, 0);
+  call.finish(result < 0 ? -errno : result);
+  if (!seeks && !writes && result > 0) call.write(call.arg(1), bytes.data(), result * unit);
+  return true;
+}
+
+// Makes the call before which the thread stands, unless an event or a signal may interrupt it.
+void make_plain_call(Machine& machine, Watchdog& watchdog, Thread& thread, long wanted) {
+  static const std::vector<long> eventful = numbers_of_calls(
+      "clone clone3 fork vfork execve exit exit_group kill tkill tgkill rt_sigqueueinfo "
+      "rt_tgsigqueueinfo pidfd_send_signal");
+  const long number = thread.taped_call ? pending_call_of(thread.tracee).value_or(-1) : -1;
+  const bool is_interrupted = wanted == -EINTR || wanted <= restart_if_asked;
+  if (number < 0 || is_interrupted || std::ranges::contains(eventful, number)) return;
+  const Tracee call(thread.tracee.tid(), thread.taped_call.value());
+  if (wanted > 0 && (number == SYS_shmat || is_shared_mmap(call.call()))) {
+    fix_address_of_mapping(call, call.call(), wanted);
+  }
+  if (number == call.number() && transfer_in_tracer(machine, thread, call, wanted)) return;
+  pass_call(machine, watchdog, thread);
 }
 
 class Player final : public Tape {
  public:
   Player(HostStart start, RecordReader segments, std::uint32_t segments_max)
       : host_(std::move(start)), segments_(std::move(segments)), segments_max_(segments_max) {}
-  Player(const Player&) = delete;
-  Player& operator=(const Player&) = delete;
   ~Player() override { Tracee::settle_all(); }
 
   TapeMode mode() const override { return TapeMode::playing; }
@@ -185,10 +198,9 @@ class Player final : public Tape {
   std::optional<Stop> resume(Watchdog& watchdog, Thread& thread) {
     expect(TapeEvent::resumption);
     const auto wanted = events_.take<Resumption>();
-    fix_address_of_mapping(thread, wanted.result);
-    transfer_in_tracer(*machine_, thread, wanted.result);
+    make_plain_call(*machine_, watchdog, thread, wanted.result);
     const long number = thread.taped_call ? static_cast<long>(call_number(*thread.taped_call)) : -1;
-    if (number == SYS_execve) Tracee::settle_all();  // The caller may take the id of another thread.
+    if (number == SYS_execve) Tracee::settle_all();  // It may take the id of another thread.
     std::optional<Stop> event = complete_call(*machine_, watchdog, thread);
     if (resumption_of(*machine_, thread) != wanted) {
       throw TapeMismatch("the result of " + name_of_call(number));

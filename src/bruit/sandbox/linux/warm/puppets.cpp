@@ -131,8 +131,7 @@ std::vector<AddressRange> gaps_between(std::vector<AddressRange> kept) {
 }
 
 std::optional<long> pending_call_of(const Tracee& tracee) {
-  if (tracee.is_staged())
-    return static_cast<int>(Tracee(tracee.tid(), tracee.registers()).number());
+  if (tracee.is_staged()) return Tracee(tracee.tid(), tracee.registers()).number();
   __ptrace_syscall_info info{};
   ::ptrace(PTRACE_GET_SYSCALL_INFO, tracee.tid(), sizeof info, &info);
   if (info.op != PTRACE_SYSCALL_INFO_SECCOMP) return std::nullopt;
@@ -153,7 +152,7 @@ void run_call_list(const Tracee& tracee, std::string_view list) {
   RecordReader reader(list);
   const auto [size_of_texts, count] = reader.take<std::array<Word, 2>>();
   const std::string_view bytes = reader.rest();
-  if (address_of_list + bytes.size() > puppet_area.end ||
+  if (address_of_list + bytes.size() > puppet_area.end - page_size_max ||
       !tracee.write(address_of_list, bytes.data(), bytes.size())) {
     throw TapeMismatch("no room for a list of calls");
   }
@@ -170,6 +169,20 @@ void run_call_list(const Tracee& tracee, std::string_view list) {
 
 void stop_before_call(const Thread& thread) {
   run_puppet(thread.tracee, registers_before_any_call(thread), all_signals, stop_of_filter);
+}
+
+void pass_call(Machine& machine, Watchdog& watchdog, Thread& thread) {
+  const Tracee call(thread.tracee.tid(), thread.tracee.registers());
+  Registers registers = call.call();
+  program_counter(registers) = address_of_listed_calls();
+  give_calls(registers, 0, 1);
+  call.set_registers(registers);
+  call.block_signals(all_signals);
+  thread.tracee.resume();
+  if (watchdog.await_stop(machine, thread).status != stop_of_filter) throw TapeMismatch("a call");
+  registers = call.registers();
+  call.stage(registers, all_signals, {});
+  call.finish(static_cast<long>(argument(registers, 1)));
 }
 
 void stop_before_signal(const Thread& thread, int signal) {

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/sandbox/linux/machine.h"
+#include "bruit/sandbox/linux/watchdog.h"
 
 namespace bruit::sandbox {
 
@@ -22,7 +22,7 @@ struct AddressRange {
   Word size() const { return end - begin; }
 };
 
-// Linkers place programs from its end on.
+// Linkers place programs from its end on. No list uses its last page.
 inline constexpr AddressRange puppet_area{0x20000, 0x200000};
 
 // This is false on arm64, where a puppet would need its program's keys of pointer authentication.
@@ -58,6 +58,9 @@ void add_puppet_area(const Thread& thread);
 // These two leave the thread before a call, with other registers and with all signals blocked.
 void run_call_list(const Tracee& tracee, std::string_view list);
 void stop_before_call(const Thread& thread);
+// Makes the call before which the thread stands, with all signals blocked, and stages its result.
+// The thread then stands before a call again, for which it would otherwise have to run twice.
+void pass_call(Machine& machine, Watchdog& watchdog, Thread& thread);
 // Leaves the thread before the delivery of that signal, which must be pending.
 void stop_before_signal(const Thread& thread, int signal);
 // The thread is before a call, and is left after one.

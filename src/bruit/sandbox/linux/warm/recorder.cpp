@@ -1,5 +1,4 @@
 // Recorder: writes a tape (tape.h) while the programs run as usual.
-#include <sys/mman.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -41,8 +40,6 @@ bool is_repeatable(const Incident& incident) {
 class Recorder final : public Tape {
  public:
   explicit Recorder(HostStart start) : host_(std::move(start)) {}
-  Recorder(const Recorder&) = delete;
-  Recorder& operator=(const Recorder&) = delete;
   ~Recorder() override {
     if (is_over_ || machine_ == nullptr) return;
     if (machine_->has_ended()) {
@@ -208,8 +205,7 @@ class Recorder final : public Tape {
   void empty_puppet(const Thread& thread) {
     const std::optional<CallList> list = calls_that_empty(thread);
     if (!list) return end_tape();
-    events_.put(TapeEvent::exec);
-    events_.put_text(list->bytes());
+    put_calls(*list, TapeEvent::exec);
     thread.process->is_taped = true;
     thread.process->taped_instructions.clear();
     if (roles_.value().note_program(thread)) note_contact();
@@ -291,7 +287,7 @@ class Recorder final : public Tape {
     if (role < CallRole::made) return hold(stop, role);
     put_stop(thread, stop);
     opens_kernel_file_ = role == CallRole::made_on_kernel_file;
-    if (role == CallRole::unsupported || shared_memory_.is_full()) {
+    if (role == CallRole::unsupported || shared_memory_.files.size() == SharedMemory::files_max) {
       take_image(TapeEvent::image_at_stop);
       return end_tape();
     }
@@ -324,9 +320,9 @@ class Recorder final : public Tape {
     thread.process->taped_instructions.clear();
   }
 
-  void put_calls(const CallList& list) {
+  void put_calls(const CallList& list, TapeEvent kind = TapeEvent::calls) {
     if (list.is_empty()) return;
-    events_.put(TapeEvent::calls);
+    events_.put(kind);
     events_.put_text(list.bytes());
   }
 

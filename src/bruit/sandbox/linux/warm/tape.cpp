@@ -46,13 +46,9 @@ HostStart start_of_host(Neighbourhood& shared, const Sandbox::Options& options) 
 // and play no tape. Many restarts have a time of their own, and most of those are in long series.
 bool may_recur(Neighbourhood& shared) {
   constexpr std::uint32_t guesses_max = 3;
-  const auto is_set = [](auto limit) {
-    return limit < std::numeric_limits<decltype(limit)>::max();
-  };
-  if (std::ranges::none_of(shared.tapes.limits, is_set) && shared.warm_programs.empty())
-    return true;
-  return !shared.warm_programs.empty() && !shared.tape_file.value().is_half_full() &&
-         ++shared.guessed_tapes <= guesses_max;
+  const auto is_set = [](auto limit) { return limit < std::numeric_limits<std::int64_t>::max(); };
+  if (shared.warm_programs.empty()) return std::ranges::none_of(shared.tapes.limits, is_set);
+  return !shared.tape_file.value().is_half_full() && ++shared.guessed_tapes <= guesses_max;
 }
 
 }  // namespace

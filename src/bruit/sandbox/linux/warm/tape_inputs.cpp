@@ -118,8 +118,6 @@ bool TapeInputs::add(const Lookup& lookup) {
   return version.has_value();
 }
 
-std::string TapeInputs::take_record() { return std::exchange(added_, {}).bytes(); }
-
 bool TapeInputs::reuse(std::string_view record) const {
   std::vector<Lookup> lookups;
   for (RecordReader reader(record); !reader.rest().empty();) {

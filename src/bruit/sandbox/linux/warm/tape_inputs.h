@@ -41,7 +41,7 @@ class TapeInputs {
   // be checked before the segment begins.
   void note_new_meaning(const std::string& path) { changed_names_.insert(path); }
   // Returns those that were added since the previous call.
-  std::string take_record();
+  std::string take_record() { return std::exchange(added_, {}).bytes(); }
 
   // Returns false if an input of the record has changed. Otherwise the sandbox notes their use.
   bool reuse(std::string_view record) const;
