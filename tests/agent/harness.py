@@ -274,7 +274,13 @@ class AgentTest(unittest.TestCase):
     def setUp(self):
         self.directory = Path(tempfile.mkdtemp(prefix="bruit-agent-"))
         self.addCleanup(shutil.rmtree, self.directory, ignore_errors=True)
+        self.addCleanup(self.assert_invariants_held)
         self.write_secret("key", self.cli("keygen").stdout)
+
+    def assert_invariants_held(self):
+        """A test may not notice that its agent has aborted, or may expect it to be gone."""
+        logs = (log.read_bytes() for log in self.directory.glob("*.log") if log.is_file())
+        self.assertEqual([line for log in logs for line in log.splitlines() if b": check failed: " in line], [])
 
     @contextlib.contextmanager
     def within(self, seconds):
