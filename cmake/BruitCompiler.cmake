@@ -6,8 +6,9 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 # Older compilers fail somewhere inside; say it here instead.
-set(BRUIT_OLDEST_COMPILERS "GNU 16" "Clang 22" CACHE STRING "The compilers' ids and their oldest accepted versions")
-mark_as_advanced(BRUIT_OLDEST_COMPILERS)
+if(NOT DEFINED BRUIT_OLDEST_COMPILERS)  # scripts/portability/macos.sh sets it.
+  set(BRUIT_OLDEST_COMPILERS "GNU 16" "Clang 22")
+endif()
 foreach(minimum IN LISTS BRUIT_OLDEST_COMPILERS)
   separate_arguments(minimum)
   list(GET minimum 0 compiler)

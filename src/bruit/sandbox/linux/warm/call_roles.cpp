@@ -76,11 +76,19 @@ bool only_looks_up(const Tracee& call) {
 }
 
 bool lookup_follows_link(const Tracee& call) {
-  static const CallSet on_link("lstat readlink readlinkat");
-  static const CallSet with_flags("statx newfstatat faccessat2");
-  if (is_open_call(call)) return (OpenCall(call).flags & O_NOFOLLOW) == 0;
-  if (!with_flags.has(call)) return !on_link.has(call);
-  return (call.int_arg(call.number() == SYS_statx ? 2 : 3) & AT_SYMLINK_NOFOLLOW) == 0;
+  switch (call.number()) {
+    case SYS_lstat:
+    case SYS_readlink:
+    case SYS_readlinkat:
+      return false;
+    case SYS_statx:
+      return (call.int_arg(2) & AT_SYMLINK_NOFOLLOW) == 0;
+    case SYS_newfstatat:
+    case faccessat2_number:
+      return (call.int_arg(3) & AT_SYMLINK_NOFOLLOW) == 0;
+    default:
+      return !is_open_call(call) || (OpenCall(call).flags & O_NOFOLLOW) == 0;
+  }
 }
 
 // Two such processes would each get an image of the one memory.

@@ -84,6 +84,7 @@ class ProcessImageWriter {
   bool write(RecordWriter& record) {
     std::vector<ProcessMapping> mappings = mappings_of(thread_.tracee);
     std::vector<AddressRange> kept;
+    std::vector<std::array<Word, 3>> shared;
     Word heap_end = 0;
     for (ProcessMapping& each : mappings) {
       // V8 reserves the lowest addresses only to keep them empty.
@@ -92,6 +93,7 @@ class ProcessImageWriter {
       }
       const bool is_given = is_given_by_exec(each, *thread_.process);
       if (is_given || is_shared(each)) kept.push_back({each.begin, each.end});
+      if (!is_given && is_shared(each)) shared.push_back({each.begin, each.end, each.offset});
       if (each.path == "[heap]") heap_end = each.end;
     }
     for (const AddressRange& gap : gaps_between(kept)) {
@@ -106,6 +108,7 @@ class ProcessImageWriter {
     if (!std::ranges::all_of(mappings, add)) return false;
     use_file({});
     seek_in_inputs(*thread_.process, thread_.tracee, after_pages_);
+    record.put_list(shared);
     record.put_text(before_pages_.bytes());
     if (!pages_.finish(record)) return false;
     record.put_text(after_pages_.is_empty() ? "" : after_pages_.bytes());
@@ -123,9 +126,6 @@ class ProcessImageWriter {
 
   bool add_shared(const ProcessMapping& mapping) {
     const Word size = mapping.end - mapping.begin;
-    // This copy of its last page fails if the puppet lacks the mapping.
-    before_pages_.add(SYS_mremap, {mapping.end - page_size_max, 0, page_size_max,
-                                   MREMAP_MAYMOVE | MREMAP_FIXED, puppet_area.end - page_size_max});
     before_pages_.add(SYS_mprotect, {mapping.begin, size, protection_of(mapping)});
     if (!is_anonymous_and_shared(mapping)) {
       return !mapping.mode.contains('w') || stored_regions_.files.contains(mapping.inode);
@@ -221,10 +221,23 @@ void restore_thread(const Machine& machine, const Tracee& tracee, RecordReader& 
   tracee.block_signals(thread.blocked_signals);
 }
 
+void expect_shared_mappings(const Tracee& tracee, const std::vector<std::array<Word, 3>>& wanted) {
+  if (wanted.empty()) return;
+  const std::vector<ProcessMapping> mappings = mappings_of(tracee, MappingDetails::omitted);
+  for (const auto& [begin, end, offset] : wanted) {
+    const auto has_it = [&](const ProcessMapping& each) {
+      return is_shared(each) && each.begin <= begin && end <= each.end &&
+             each.offset + (begin - each.begin) == offset;
+    };
+    if (std::ranges::none_of(mappings, has_it)) throw TapeMismatch("a shared mapping");
+  }
+}
+
 void restore_process(Machine& machine, const std::vector<Thread*>& threads, RecordReader record) {
   const Thread& thread = *threads.front();
   const Tracee& tracee = thread.tracee;
   const bool was_before_call = pending_call_of(tracee).has_value();
+  expect_shared_mappings(tracee, record.take_list<std::array<Word, 3>>());
   run_call_list(tracee, record.take_text());
   read_pages(machine.neighbourhood.tape_file.value(), record,
              [&](std::string_view bytes, const std::vector<AddressRange>& ranges) {

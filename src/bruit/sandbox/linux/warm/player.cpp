@@ -22,7 +22,8 @@ namespace {
 constexpr std::uint32_t mismatches_per_cut = 2;
 
 // A puppet has no free address, so it maps shared memory where its program has got it.
-void fix_address_of_mapping(const Tracee& tracee, Registers call, Word address) {
+void fix_address_of_mapping(const Tracee& tracee, Word address) {
+  Registers call = tracee.call();
   if (call_number(call) == SYS_shmat) {
     argument(call, 1) = address;
     argument(call, 2) |= SHM_REMAP;
@@ -79,7 +80,7 @@ void make_plain_call(Machine& machine, Watchdog& watchdog, Thread& thread, long 
   if (number < 0 || is_interrupted || std::ranges::contains(eventful, number)) return;
   const Tracee call(thread.tracee.tid(), thread.taped_call.value());
   if (wanted > 0 && (number == SYS_shmat || is_shared_mmap(call.call()))) {
-    fix_address_of_mapping(call, call.call(), wanted);
+    fix_address_of_mapping(call, wanted);
   }
   if (number == call.number() && transfer_in_tracer(machine, thread, call, wanted)) return;
   pass_call(machine, watchdog, thread);

@@ -131,7 +131,10 @@ std::vector<AddressRange> gaps_between(std::vector<AddressRange> kept) {
 }
 
 std::optional<long> pending_call_of(const Tracee& tracee) {
-  if (tracee.is_staged()) return Tracee(tracee.tid(), tracee.registers()).number();
+  if (tracee.is_staged()) {
+    Registers call = tracee.registers();
+    return static_cast<int>(call_number(call));
+  }
   __ptrace_syscall_info info{};
   ::ptrace(PTRACE_GET_SYSCALL_INFO, tracee.tid(), sizeof info, &info);
   if (info.op != PTRACE_SYSCALL_INFO_SECCOMP) return std::nullopt;
@@ -152,7 +155,7 @@ void run_call_list(const Tracee& tracee, std::string_view list) {
   RecordReader reader(list);
   const auto [size_of_texts, count] = reader.take<std::array<Word, 2>>();
   const std::string_view bytes = reader.rest();
-  if (address_of_list + bytes.size() > puppet_area.end - page_size_max ||
+  if (address_of_list + bytes.size() > puppet_area.end ||
       !tracee.write(address_of_list, bytes.data(), bytes.size())) {
     throw TapeMismatch("no room for a list of calls");
   }

@@ -22,7 +22,7 @@ struct AddressRange {
   Word size() const { return end - begin; }
 };
 
-// Linkers place programs from its end on. No list uses its last page.
+// Linkers place programs from its end on.
 inline constexpr AddressRange puppet_area{0x20000, 0x200000};
 
 // This is false on arm64, where a puppet would need its program's keys of pointer authentication.

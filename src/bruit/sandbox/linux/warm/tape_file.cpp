@@ -17,13 +17,19 @@ namespace {
 
 constexpr off_t size_of_table = off_t{1} << 20U;
 
-// The lock lasts as long as the result.
-auto lock_of(const Descriptor& file) {
-  while (::flock(file.get(), LOCK_EX) != 0 && errno == EINTR) {
+class FileLock {
+ public:
+  explicit FileLock(const Descriptor& file) : file_(file.get()) {
+    while (::flock(file_, LOCK_EX) != 0 && errno == EINTR) {
+    }
   }
-  const auto unlock = [](const Descriptor* each) { ::flock(each->get(), LOCK_UN); };
-  return std::unique_ptr<const Descriptor, decltype(unlock)>(&file);
-}
+  ~FileLock() { ::flock(file_, LOCK_UN); }
+  FileLock(const FileLock&) = delete;
+  FileLock& operator=(const FileLock&) = delete;
+
+ private:
+  int file_;
+};
 
 off_t end_of(const Descriptor& file) {
   return std::max(::lseek(file.get(), 0, SEEK_END), size_of_table);
@@ -45,7 +51,7 @@ TapeFile::Entry TapeFile::update(std::string_view key,
                                  const std::function<void(Entry&)>& change) const {
   constexpr std::size_t probes_max = 16;
   const std::size_t hash = std::hash<std::string_view>()(key) | 1U;
-  const auto lock = lock_of(file_);
+  const FileLock lock(file_);
   for (std::size_t probe = 0; probe < probes_max; ++probe) {
     const auto offset =
         static_cast<off_t>((hash + probe) % (size_of_table / sizeof(Entry)) * sizeof(Entry));
@@ -67,7 +73,7 @@ std::optional<TapeFile::Place> TapeFile::append(std::string_view bytes) const {
   constexpr auto page = static_cast<off_t>(page_size_max);
   Place place{.size = bytes.size()};
   {
-    const auto lock = lock_of(file_);
+    const FileLock lock(file_);
     place.offset = (end_of(file_) + page - 1) / page * page;
     const off_t end = place.offset + std::ssize(bytes);
     if (end > size_limit_of(file_) || ::ftruncate(file_.get(), end) != 0) return std::nullopt;
